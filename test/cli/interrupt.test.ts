@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { smallText } from '../scenarios/small-scenario.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -70,7 +71,7 @@ it.each(CASES)('%s keeps its failure after %s with %i jobs', { timeout: 200_000 
   expect(said).toContain('never restarts');
   expect(said).toMatch(/not (have been )?repeated/);
   const [, bundle] = /firedrill replay (\S+)/.exec(said)!;
-  expect(firedrillIn(cwd, 'replay', bundle!).out).toContain('reproduced');
+  expect((await inProcess(cwd, 'replay', bundle!)).out).toContain('reproduced');
   if (!line.startsWith('fuzz') || sweep(true, false)) return;
   const { summary } = JSON.parse(firedrillIn(cwd, 'fuzz', '--resume', '--jobs', '1', '--json').out);
   const whole = firedrillIn(cwd, ...line.split(' '), '--db', 'whole.db', '--jobs', '1', '--json');
@@ -80,8 +81,8 @@ it.each(CASES)('%s keeps its failure after %s with %i jobs', { timeout: 200_000 
 it('corpus run keeps the entry that has failed', { timeout: 200_000 }, async () => {
   const cwd = project();
   writeFileSync(join(cwd, 'go'), '');
-  const [, bundle] = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').err)!;
-  const [path] = /corpus\S+\.json/.exec(firedrillIn(cwd, 'corpus', 'add', bundle!, '--note', 'restarts').out)!;
+  const [, bundle] = /firedrill replay (\S+)/.exec((await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1')).err)!;
+  const [path] = /corpus\S+\.json/.exec((await inProcess(cwd, 'corpus', 'add', bundle!, '--note', 'restarts')).out)!;
   writeFileSync(join(cwd, 'corpus/second.json'), readFileSync(join(cwd, path)));
   for (const name of globSync('{go,first,waiting-*}', { cwd })) rmSync(join(cwd, name), { recursive: true });
   const { code, said } = await interrupted('corpus run', 'SIGINT', 1, cwd);

@@ -2,9 +2,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, explore } from '../../src/library/node.ts';
 import { exampleProject } from '../programs/node/programs.ts';
+import { REPETITION } from '../support/sweep.ts';
 
 // The example's own test needs one torn page in 50 seeds. This margin keeps that from resting on a lucky seed.
-it('power losses tear a page of examples/storage in several of 50 seeds', { timeout: 120_000 }, async () => {
+it('power losses tear a page of examples/storage in several of 50 seeds', {
+  ...REPETITION,
+  timeout: 120_000,
+}, async () => {
   const root = exampleProject('storage');
   const client = join(root, 'client.ts');
   const system = defineSystem({

@@ -10,13 +10,13 @@ import { FURTHER_CALLS, FURTHER_CALLS_FROM } from './real-crashes/generate.ts';
 
 const RECORDINGS = readRecordings(join(import.meta.dirname, 'real-crashes/recorded.jsonl'));
 
-it.each(RECORDINGS)(
-  'sequence $seed leaves the states of the real $fileSystem, and no other without a reason',
-  (each) => {
-    const { missing, unexplained } = new Comparison(each);
-    expect({ missing, unexplained }, each.sequence).toEqual({ missing: [], unexplained: [] });
-  },
-);
+/** The sequences with the seed 0 are written by hand, and the others are generated. */
+const SAMPLE = RECORDINGS.filter(({ seed }) => seed % sweep(2, 1) === 0);
+
+it.each(SAMPLE)('sequence $seed leaves the states of the real $fileSystem, and no other without a reason', (each) => {
+  const { missing, unexplained } = new Comparison(each);
+  expect({ missing, unexplained }, each.sequence).toEqual({ missing: [], unexplained: [] });
+});
 
 it('the comparison tells one file system from the other', () => {
   const swapped = (from: string, fileSystem: 'ext4' | 'xfs') =>

@@ -1,12 +1,13 @@
 /** Real runs of the small store in test/fixtures/confirm, from schedules that are written by hand. */
-import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { beforeEach, onTestFinished } from 'vitest';
 import { writeReproduction } from '../../../src/replicated/confirm/folder/write.ts';
 import type { Schedule, Step } from '../../../src/replicated/confirm/schedule.ts';
+import { builtOnce } from '../../support/built-once.ts';
 import { MissingProgram, needsPrograms } from '../../support/programs.ts';
 import { scratch } from '../../support/scratch.ts';
 
@@ -62,6 +63,16 @@ export const hostOf = (name: string, number: number, ...entries: string[]): Sche
   programs: entries.map((entry) => ({ root: '.', entry: `/app/${entry}` })),
 });
 
+/** Each reproduction compiles the same sandbox, so its `cc` copies the first one. command.test.ts has the real compiler. */
+function lendSandbox(project: string): void {
+  const folder = join(project, 'repeat/lent');
+  mkdirSync(folder);
+  builtOnce('the sandbox', join(folder, 'sandbox'), (output) =>
+    execFileSync('cc', ['-O1', '-o', output, ...globSync(join(project, 'repeat/parts/*.c'))]),
+  );
+  writeFileSync(join(folder, 'cc'), `#!/bin/sh\nexec cp ${folder}/sandbox "$3"\n`, { mode: 0o755 });
+}
+
 /** A project without firedrill, with a reproduction in its folder `repeat`. Any user may read it. */
 export async function projectWith(changes: Partial<Schedule>, files: Record<string, string> = {}): Promise<string> {
   const project = scratch(files);
@@ -84,6 +95,7 @@ export async function projectWith(changes: Partial<Schedule>, files: Record<stri
     ...changes,
   };
   await writeReproduction(join(project, 'repeat'), schedule, {});
+  lendSandbox(project);
   return project;
 }
 
@@ -99,7 +111,11 @@ export function repeat(
   node = process.execPath,
 ): Started {
   const words = ['repeat/run.mjs', '--project', '.', '--runs', '1', '--controls', '1', ...args];
-  const variables = { PATH: process.env['PATH'], TMPDIR: join(project, 'temporary'), ...env };
+  const variables = {
+    PATH: `${project}/repeat/lent:${process.env['PATH']}`,
+    TMPDIR: join(project, 'temporary'),
+    ...env,
+  };
   const child = spawn(node, words, { cwd: project, env: variables, ...options });
   onTestFinished(() => void child.kill('SIGKILL'));
   const all = Promise.all([once(child, 'close'), text(child.stdout!), text(child.stderr!)]);

@@ -1,5 +1,3 @@
-// @module-tag rare
-
 import { describe, expect, it } from 'vitest';
 import { htmlReport } from '../../../src/commands/report/html.ts';
 import { inChromium, soon } from './browser.ts';

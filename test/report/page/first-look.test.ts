@@ -1,15 +1,13 @@
 /** What a new user sees on the pages of a failure, a search, a gate and an incident. Only the last test simulates a cluster. */
-import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { closingOf } from '../../../src/commands/gate/closing.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
 import { needs } from '../../programs/linux/kit.ts';
+import { raftProject } from '../../programs/linux/raft-store.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
-import { userProject } from '../../support/user-project.ts';
 import { documentRun, modelOf } from '../export-model.ts';
 import { enterRecords, readJson, storedGate } from '../screens/records.ts';
 import { inChromium, soon } from './browser.ts';
@@ -156,9 +154,7 @@ describe('an incident', { timeout: 300_000 }, () => {
 
   it("that has failed has the terminal's account on the page of run --html, and its name as the title", async () => {
     needs();
-    const cwd = userProject();
-    cpSync(join(FIXTURES, 'linux/regressions'), cwd, { recursive: true });
-    execFileSync('sh', ['firedrill.build.sh'], { cwd });
+    const cwd = raftProject();
     vi.stubEnv('BUG', 'ack-before-sync').stubEnv('STATE', 'hook');
     onTestFinished(() => void vi.unstubAllEnvs());
     const words = 'run witnesses/w-ack-before-sync.yaml --seed 1 --jobs 1 --html page.html'.split(' ');

@@ -1,6 +1,5 @@
 /** The operations of a workload in the page and in the terminal view, from the recordings of real failures. */
-import { execFileSync } from 'node:child_process';
-import { cpSync, globSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { htmlReport } from '../../../src/commands/report/html.ts';
@@ -13,9 +12,9 @@ import { rowOfStep } from '../../../src/report/tui/panes/steps.ts';
 import { screenLines } from '../../../src/report/tui/screen.ts';
 import { firstView, type View } from '../../../src/report/tui/view.ts';
 import { needs } from '../../programs/linux/kit.ts';
+import { raftProject } from '../../programs/linux/raft-store.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { REPETITION } from '../../support/sweep.ts';
-import { userProject } from '../../support/user-project.ts';
 import { HOSTILE } from '../export-model.ts';
 import { inChromium, soon } from './browser.ts';
 
@@ -28,9 +27,7 @@ function savedIn(folder: string): SavedRun {
 }
 
 async function failureOf(bug: string): Promise<SavedRun> {
-  const cwd = userProject();
-  cpSync(join(FIXTURES, 'linux/regressions'), cwd, { recursive: true });
-  execFileSync('sh', ['firedrill.build.sh'], { cwd });
+  const cwd = raftProject();
   vi.stubEnv('BUG', bug);
   const fails = async (seed: string) =>
     (await inProcess(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1')).code === 1;

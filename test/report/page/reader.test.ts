@@ -1,5 +1,3 @@
-// @module-tag rare
-
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ReportDetail, ReportModel } from '../../../src/report/model.ts';

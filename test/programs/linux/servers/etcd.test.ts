@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrillIn } from '../../../support/firedrill.ts';
+import { inProcess } from '../../../support/in-process.ts';
 import { REPETITION, sweep } from '../../../support/sweep.ts';
 import { userProject } from '../../../support/user-project.ts';
 import { needs } from '../kit.ts';
@@ -15,15 +16,21 @@ const SCHEDULED = `faults: [], strikes: [
 ]`;
 needs('etcd', 'etcdctl');
 
-it('three nodes of etcd pass under the usual faults, with equal hashes from two folders', () => {
-  const explored = () => {
-    const { code, out, err } = firedrillIn(userProject({}, 'etcd'), 'explore', '--seeds', '1', '--json');
-    expect(code, out + err).toBe(0);
-    // A follower writes the leader's entries while it answers a read.
-    expect(out).toMatch(/"Data: \d+ writes to disks/);
-    return /"hash": "(\w+)"/.exec(out)![1];
-  };
-  expect(explored()).toBe(explored());
+async function hashOfPass(command: typeof firedrillIn | typeof inProcess): Promise<string | undefined> {
+  const { code, out, err } = await command(userProject({}, 'etcd'), 'explore', '--seeds', '1', '--json');
+  expect(code, out + err).toBe(0);
+  // A follower writes the leader's entries while it answers a read.
+  expect(out).toMatch(/"Data: \d+ writes to disks/);
+  return /"hash": "(\w+)"/.exec(out)![1];
+}
+
+it('three nodes of etcd pass under the usual faults', async () => {
+  expect(await hashOfPass(inProcess)).toBeDefined();
+});
+
+// In CI, the replay below shows that another process gets the same hash from etcd.
+it('they have equal hashes from two folders', REPETITION, async () => {
+  expect(await hashOfPass(firedrillIn)).toBe(await hashOfPass(firedrillIn));
 });
 
 it('its runbook works on a healthy cluster, where a restore lets the terms begin again', REPETITION, () => {
@@ -46,7 +53,7 @@ const FAULTS = sweep([SCHEDULED], [SCHEDULED, SEARCHED]);
 it.for(FAULTS)(
   'one node of etcd 3.4.16 answers too soon, and loses a put (%#)',
   { timeout: 600_000 },
-  (faults, { skip }) => {
+  async (faults, { skip }) => {
     skip(OLD === undefined, 'FIREDRILL_OLD_ETCD does not name an installation of etcd 3.4.16');
     vi.stubEnv('PATH', `${join(OLD!, 'bin')}:${process.env['PATH']}`);
     vi.stubEnv('NODES', '1');
@@ -58,7 +65,7 @@ it.for(FAULTS)(
       .replace(/^ +(delete|watch|fill|leaseMs):.*/gm, '')
       .replace(/faults: \[.*\]/, faults);
     writeFileSync(config, plain);
-    const { code, out } = firedrillIn(
+    const { code, out } = await inProcess(
       folder,
       'explore',
       '--seeds',
