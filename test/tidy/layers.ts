@@ -22,7 +22,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
       /^src\/plan\/input\/(text|write-file|packed-json)/,
-      /^src\/plan\/(cache-folder|publishing\/(own-words|private|text|words))/,
+      /^src\/plan\/(cache-folder|publishing\/(file-names|own-words|private|text|words))/,
     ],
   },
   // Checksums and gzip are pure functions of their bytes.

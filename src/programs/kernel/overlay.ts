@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { declareOpenedFile } from '../../plan/publishing/file-names.ts';
 import { mixString } from '../../sim/mix.ts';
 import { type FileCall, OPEN } from './calls.ts';
 import type { Files } from './files.ts';
@@ -69,7 +68,6 @@ export class Overlay {
     if (real === null) return this.isBelowFile(target) ? 'ENOTDIR' : PASSED;
     if (call[0] === 'open') {
       if (call[2] & OPEN.O_DIRECTORY && !real.isFolder) return 'ENOTDIR';
-      if (!real.isFolder) declareOpenedFile(real.path);
       this.opened.set(this.nextNumber, { path: target, position: 0 });
       return this.nextNumber++;
     }

@@ -1,7 +1,6 @@
 /** The operations of the ready workloads, and what their checkers say about them. */
 
 import { firstIndex } from '../../../plan/first-index.ts';
-import { broken } from '../../../sim/invariant.ts';
 import type { Operation } from '../sequential-model.ts';
 
 /** One step of a transaction on lists. */
@@ -199,7 +198,10 @@ export function isOk({ outcome }: Attempt<unknown>): boolean {
 }
 
 /** When an operation that has succeeded got its answer. */
-export const returnOf = ({ returnUs }: Attempt<unknown>): number => returnUs ?? broken('an operation has no answer');
+export function returnOf({ returnUs }: Attempt<unknown>): number {
+  if (returnUs === null) throw new Error('an invariant of firedrill is broken: an operation has no answer');
+  return returnUs;
+}
 
 /** The operations that have succeeded, in the order of their answers. */
 export function answersOf<Each extends Attempt>(attempts: readonly Each[]): Each[] {

@@ -1,6 +1,7 @@
 import { existsSync, globSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { declareOpenedFile } from '../../../plan/publishing/file-names.ts';
 import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
@@ -66,6 +67,7 @@ export class Project {
 
   bytes(file: string): Uint8Array | null {
     this.read.add(file);
+    declareOpenedFile(this.at(file)?.path ?? '');
     return this.contents(file);
   }
 
