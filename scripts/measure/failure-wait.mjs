@@ -2,10 +2,10 @@
 //
 //   node scripts/measure/failure-wait.mjs [EARLIER,]CHECKOUT FOLDER,SEED,RUNS[,NAME=VALUE...]...
 //
-// Each further argument is a failure: a project whose programs are built, and a search that finds the failure within RUNS.
+// Each further argument is a failure: a project whose programs are built, and the search that finds the failure in its last run.
 // From the start of the failing run, it counts the CPU seconds of all processes until a shrunk bundle is saved. If `fuzz` has shrunk
-// nothing, `shrink --depth cut` adds to that. The bundle that `fuzz` names is replayed. The search of the earlier checkout ends
-// with the failing run, and is stopped when it has taken four times as long as the other. Linux only.
+// nothing, `shrink --depth cut` adds to that. The bundle that `fuzz` names is replayed. The earlier checkout is
+// stopped when it has taken four times as long as the other. Linux only.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -54,13 +54,15 @@ function failedRow(cwd, { campaign, signatures: [{ firstIndex }] }) {
 /** `caps` has the CPU seconds after which each figure is given up. It is then only a bound. */
 async function measuredIn(place, seed, runs, caps) {
   const { cwd } = place;
-  const search = ['fuzz', '--seed', seed, '--runs', `${runs}`, '--jobs', '1', '--json'];
+  const search = ['fuzz', '--seed', seed, '--runs', runs, '--jobs', '1', '--json'];
   const isOver = (samples) =>
     shrunkIn(cwd) !== undefined || samples.at(-1).cpu - samples.find(({ isFound }) => isFound)?.cpu > caps.shrunk;
   const { stdout, samples, cpu } = await sampled(place, search, isOver, 'SIGINT');
   const report = JSON.parse(stdout);
   const [{ signature, bundle }] = report.signatures;
   const { index, wallMs, planJson } = failedRow(cwd, report);
+  // A search of another length may make other plans, and a longer one shrinks later.
+  if (index + 1 !== Number(runs)) throw new Error(`${signature} has come in run ${index + 1}, and not in the last`);
   const beganMs = samples.find(({ isFound }) => isFound).atMs - wallMs;
   const inFuzz = cpu - samples.findLast(({ atMs }) => atMs <= beganMs).cpu;
   const isShrunk = shrunkIn(cwd) !== undefined;
@@ -71,8 +73,8 @@ async function measuredIn(place, seed, runs, caps) {
   const cut = isShrunk ? undefined : await limited(['shrink', bundle, ...CUT], caps.shrunk - inFuzz);
   const afterCut = cut && !cut.isStopped ? `, ${faultsIn(shrunkIn(cwd))} after shrink` : '';
   return {
-    runs: index + 1,
-    about: `${signature} in run ${index + 1}, ${planned} faults planned, ${named} in the bundle of fuzz${afterCut}`,
+    planned,
+    about: `${signature}, ${planned} faults planned, ${named} in the bundle of fuzz${afterCut}`,
     shrunk: inFuzz + (cut?.cpu ?? 0),
     replay: replayed.cpu,
     isBound: { shrunk: cut?.isStopped, replay: replayed.isStopped },
@@ -89,9 +91,11 @@ async function measured(checkout, failure, later) {
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(checkout, join(cwd, 'node_modules/firedrill'));
     const caps = { shrunk: capOf('shrunk'), replay: capOf('replay') };
-    const own = await measuredIn({ checkout, cwd, env }, seed, later?.runs ?? runs, caps);
+    const own = await measuredIn({ checkout, cwd, env }, seed, runs, caps);
     const figures = textOf((name) => `${own.isBound[name] ? 'over ' : ''}${own[name].toFixed(1)} s`);
     console.log(`  ${checkout}: ${figures}; ${own.about}`);
+    if (later !== undefined && later.planned !== own.planned)
+      throw new Error('the checkouts have failed in other plans');
     return own;
   } finally {
     rmSync(cwd, { recursive: true });
