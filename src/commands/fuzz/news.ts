@@ -19,6 +19,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
 import { faultsInSteps } from '../../report/explanation.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
 import { EXPLAINING_MS_MIN, EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
@@ -144,8 +145,9 @@ export class FuzzNews implements FailureNews {
     const leftMs = endsMs + GRACE_MS - performance.now();
     const request = this.requests.recordingFactor * wallMs > leftMs ? undefined : this.requests.of(run, 0);
     const hasRoom = (CUTTING_RUNS + 1 + this.requests.recordingFactor) * wallMs <= leftMs;
-    // A cheap failure is shrunk within seconds after the search, and cutting it now would only add a recorded run.
-    const isCut = request !== undefined && isOpen && !failFast && hasRoom && isCostly(result);
+    // A cheap failure of Node programs is shrunk within seconds after the search, and cutting it now would only add a recorded run.
+    const isWorthCutting = isCostly(result) || isRecorded(result.plan);
+    const isCut = request !== undefined && isOpen && !failFast && hasRoom && isWorthCutting;
     if (isCut) this.cut.add(name + symptomOf(result));
     const cut = isCut ? { first: { result, faultsInForce }, forMs: CUTTING_RUNS * wallMs } : undefined;
     // The checks come after shrinking, so that the search does not wait for them.

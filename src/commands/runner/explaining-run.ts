@@ -84,7 +84,7 @@ async function confirmingRun(
   const second = standIn ?? repeated?.recorded ?? (await run(plan, { recording: false }));
   if (!standIn && (second.result.traceHash !== traceHash || second.result.verdict !== 'failed')) return second;
   const recordingMs = performance.now() - repeatedMs;
-  const budget = cut && { runs, untilMs: performance.now() + cut.forMs / 2 };
+  const budget = cut && { runs, untilMs: performance.now() + cut.forMs / (unrecorded ? 2 : 1) };
   const short = (budget && repeated && (await cutRun(failedIn(repeated), budget))) ?? early;
   const failed = { ...failedIn(short?.traced ?? whole!), cutFrom: (first ?? second).result };
   const { shown, result } = (await investigate(failed, 'none', { runs, untilMs, isMidway: true }))!;

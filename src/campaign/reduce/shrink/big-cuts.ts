@@ -12,12 +12,14 @@ const FEW = 3;
 
 /**
  * Tries the failing round alone, then with the one before it, and then without each kind of fault. In a plan without rounds,
- * the last faults take their place.
+ * the last faults take their place. After an early failure, one miss that ran to its end would take the time of all cuts.
  */
-export async function cutBig(search: Search, named?: readonly string[]): Promise<void> {
-  await cutFirst(search, named);
-  if (!search.best.plan.faults.some(({ kind }) => kind === ROUND)) await keepLastFaults(search);
-  await dropKinds(search);
+export function cutBig(search: Search, named?: readonly string[]): Promise<void> {
+  return search.briefly(async () => {
+    await cutFirst(search, named);
+    if (!search.best.plan.faults.some(({ kind }) => kind === ROUND)) await keepLastFaults(search);
+    await dropKinds(search);
+  });
 }
 
 /** Rounds and pauses give a plan its structure, and the cuts before this one have dealt with them. */

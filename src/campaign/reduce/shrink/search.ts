@@ -54,6 +54,7 @@ export class Search {
   private readonly startMs = performance.now();
   private readonly rejected = new Set<string>();
   private share = 1;
+  private isBrief = false;
 
   /** The run of `first` counts as one of the search. */
   constructor(first: Attempt, failure: Failure, runner: Runner, rules: SearchRules) {
@@ -79,6 +80,12 @@ export class Search {
       runsMax: Math.floor(runsMax * share),
       untilMs: this.startMs + (untilMs - this.startMs) * share - (reservedMs?.(this.best) ?? 0),
     };
+  }
+
+  /** The candidates of this pass end soon after the time of the failure, whatever `runsToEnd` says. */
+  async briefly(pass: () => Promise<void>): Promise<void> {
+    this.isBrief = true;
+    await pass().finally(() => (this.isBrief = false));
   }
 
   /** Runs a candidate and takes it when it fails alike and tells a shorter story. `next` would follow if it is not taken. */
@@ -155,7 +162,7 @@ export class Search {
 
   private async attempt(candidate: RunPlan, next: Iterable<RunPlan>, untilUs: number): Promise<Attempt | null> {
     const { finding, counts } = this.best;
-    const latestUs = this.rules.runsToEnd ? untilUs : Math.floor((finding.atUs * 5) / 4) + SLACK_US;
+    const latestUs = this.rules.runsToEnd && !this.isBrief ? untilUs : Math.floor((finding.atUs * 5) / 4) + SLACK_US;
     const limited = (plan: RunPlan): RunPlan => ({
       ...plan,
       limits: {
