@@ -1,6 +1,8 @@
 /** How a node has ended: its status or signal, and the last call that failed before that. */
 import { type Link, RANK } from '../../engine/chain.ts';
+import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
+import type { TraceEvent } from '../../sim/events.ts';
 import { SECOND } from '../../sim/time.ts';
 import { callLink } from './calls.ts';
 import type { Scene } from './scene.ts';
@@ -34,16 +36,26 @@ function statusOf(scene: Scene, { host, toUs }: Exit): string {
   return signal || (code === undefined ? '' : `exit code ${code}`);
 }
 
+/** Runtimes try calls that fail every time, as Go does when it opens a file. A node has gone on after such a failure. */
+function isUsual(scene: Scene, { call, errno, file, reason }: EventOf<'failed-call'>, beforeUs: number): boolean {
+  const same = scene.all('failed-call').filter(({ event }) => event.call === call && event.errno === errno);
+  const wentOn = ({ host, atUs }: Placed<object>): boolean =>
+    scene.on(host, atUs, Math.min(atUs + RECENT_US, beforeUs), 'write').length > 0;
+  return file === '' && reason === '' && same.some(wentOn);
+}
+
 export function endingOf(scene: Scene, exit: Exit): Ending {
   const { host, startedUs, toUs, words } = exit;
   const status = statusOf(scene, exit);
+  const isIdle = (event: TraceEvent): boolean =>
+    event.type === 'failed-call' && words !== '' && !words.includes(event.call) && isUsual(scene, event, toUs);
   const last = scene
     .on(host, startedUs, toUs, 'failed-call', 'failure', 'file-call', 'network-error')
-    .findLast(({ event }) => event.errno !== undefined);
+    .findLast(({ event }) => event.errno !== undefined && !isIdle(event));
   if (last === undefined) return { status };
   const { event, place, atUs } = last;
   const goesOn = scene.on(host, atUs, toUs, 'lookup', 'write', 'send', 'answer').some((each) => each.place > place);
-  const isOver = toUs - atUs > RECENT_US || (goesOn && ANSWERS.includes(event.errno!));
+  const isOver = toUs - atUs > RECENT_US || (goesOn && ANSWERS.includes(event.errno ?? ''));
   if (isOver) return { status, failedCall: callLink(scene, last, RANK.aside) };
   const link = callLink(scene, last, RANK.evidence);
   if (event.type !== 'failed-call') return { status, failedCall: link };

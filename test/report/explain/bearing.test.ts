@@ -51,6 +51,18 @@ it('an exit with words keeps its signal and its call outside of the quote', () =
   expect(text).toMatch(/open of wal fails: EACCES.*fails with SIGABRT: "no"/s);
 });
 
+it('a call that fails all the time does not hide the one that matters', () => {
+  const usual = [fails(300, 'epoll_ctl', 'EPERM'), writes(301, N1, 'v102')];
+  const last = [
+    fails(2_997, 'open', 'EACCES', '/data/wal'),
+    fails(2_998, 'epoll_ctl', 'EPERM'),
+    prints(2_999, N1, 'no'),
+  ];
+  const text = exitAfter({ code: 2 }, ...usual, ...last);
+  expect(text).toContain('open of wal fails: EACCES');
+  expect(text).not.toContain('EPERM');
+});
+
 it.each([
   ['long before', [fails(300, 'connect', 'ENETUNREACH')]],
   ['only asked for a folder', [fails(2_998, 'mkdir', 'EEXIST', '/data'), writes(2_999, N1, 'v102')]],
