@@ -73,8 +73,12 @@ describe('the walk through memberships', () => {
   });
 
   it('ends with one voter where none can be added', async () => {
-    const { run, planOf } = await storeWith(['remove']);
+    const { run, play, planOf } = await storeWith(['remove']);
     expect(await run(planOf(1))).toMatchObject({ ending: 'passed', sizes: [2, 1] });
+    const ofAll = await play((script) => {
+      for (const host of NODES.keys()) script.add('action.remove', at(1 + host), onHost(host), {});
+    });
+    expect(ofAll).toMatchObject({ ending: 'passed', sizes: [2, 1] });
   });
 
   it('has rounds that reach their size by themselves, so that shrinking can drop the earlier ones', async () => {

@@ -3,11 +3,10 @@ import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import type { Trouble } from '../../../plan/member-walk.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { keepsAway, withTrait } from '../../../system/faults/traits.ts';
+import { endsNode, keepsAway, withTrait } from '../../../system/faults/traits.ts';
 import { AFTERMATH_US } from '../../findings/circumstances.ts';
 import { endOfAction } from '../actions.ts';
 import { CUT, DELAY, KILL, POWER_LOSS } from '../levels.ts';
-import { SHUTDOWN } from '../rare/places.ts';
 import { flood, write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
 
@@ -75,11 +74,12 @@ function takeAway(round: Round, node: Machine): void {
 }
 
 function restartOrTakeAway(round: Round, node: Machine): void {
-  const kind = round.pick([KILL, POWER_LOSS, SHUTDOWN, CUT, CUT].filter((each) => round.kinds.includes(each)));
-  if (kind === KILL) round.kill(node);
+  const restarts = withTrait(round.kinds, (traits) => endsNode(traits) || traits.restarts);
+  const kind = round.draw.chance(3, 5) ? round.pick(restarts) : undefined;
+  if (kind === undefined) takeAway(round, node);
+  else if (kind === KILL) round.kill(node);
   else if (kind === POWER_LOSS) round.losePower([node]);
-  else if (kind === SHUTDOWN) round.inject(SHUTDOWN, [node], {});
-  else takeAway(round, node);
+  else round.injectStrong(kind, node);
 }
 
 function* awaitSuccessor(round: Round, old: Machine, forUs: Us = ELECTION_US): Waiting<Machine | undefined> {
