@@ -63,8 +63,8 @@ export function settingItems(counts: readonly ValueCount[] = []): string[] {
   );
 }
 
-export const untestedClustersIn = (counts: readonly ValueCount[] = []): string[] =>
-  counts.filter((count) => isCluster(count) && count.tested === 0).map(nameOf);
+export const wasTested = (cluster: string, counts: readonly ValueCount[] = []): boolean =>
+  counts.some((count) => isCluster(count) && count.value === cluster && count.tested > 0);
 
 export function untestedItems(counts: readonly ValueCount[] = []): string[] {
   const names = counts.filter(({ tested }) => tested === 0).map(nameOf);

@@ -1,8 +1,9 @@
 /** The rules about what a pass must rest on: work, faults, checks that compared something, and conditions that held. */
 
+import { findSystem } from '../../engine/systems/known.ts';
 import { countText, listText } from '../../plan/count-text.ts';
 import { ASKED, HELD } from '../../programs/supervisor/unit.ts';
-import { untestedClustersIn } from '../../report/setting-values.ts';
+import { wasTested } from '../../report/setting-values.ts';
 import { nameOf, whyOf } from './outcomes.ts';
 import type { Preset } from './presets.ts';
 import type { Objection, Tested, TestedSystem } from './tested.ts';
@@ -47,8 +48,11 @@ export const lackingChecks = (tested: Tested): Objection[] =>
   bySystem(tested, ({ totals }) => totals.exercised.result().checks?.lacking ?? []);
 
 export function untestedClusters(tested: Tested, { demandsAllClusters }: Preset): Objection[] {
-  return bySystem(tested, ({ totals, isRandom }) => {
-    const names = demandsAllClusters && isRandom ? untestedClustersIn(totals.exercised.result().settingValues) : [];
+  return bySystem(tested, ({ id, totals, isRandom }) => {
+    const listed = (demandsAllClusters && isRandom && findSystem(id)?.clusters?.all) || [];
+    const names = listed
+      .map(({ name }) => name)
+      .filter((name) => !wasTested(name, totals.exercised.result().settingValues));
     const remedy = 'give "random" more runs in the policy, or list fewer values under "settings" in the config';
     return names.length === 0 ? [] : [`no run with ${listText(names)} got to its last checks; ${remedy}`];
   });
