@@ -98,3 +98,19 @@ it('a wrong assumption in a fault exits with 70 and gives no verdict, even if it
   expect(out + err).toContain('a node is missing');
   expect(out).not.toMatch(/\b(PASSED|FAILED)\b/);
 });
+
+it.each([1, 2])('load.reader reads only from the host %i, and writes only through the others', async (host) => {
+  const seen = new Set<string>();
+  const target = `n${host + 1}`;
+  function answer({ op }: { op: string }, { node, upMs }: { node: string; upMs: number }): void {
+    if (upMs > 900 && upMs < 1_900) seen.add(`${op} on ${node === target ? 'the target' : 'another node'}`);
+  }
+  const workload = { kind: 'key-value', cas: false, clients: 2 } as const;
+  const system = await systemOf(sketched({ workload, answer, more: { finalRestart: false } }));
+  const plan = system.draw(1);
+  const place = { trigger: { kind: 'at', atUs: 500_000 }, target: { kind: 'hosts', hosts: [host] } } as const;
+  const faults = [{ ...place, label: 'reader', kind: 'load.reader', durationUs: 1_500_000, params: {} }];
+  seen.clear();
+  await runOn(system, { ...plan, faults, settings: { ...plan.settings, clients: 2 } }, { recording: false });
+  expect([...seen].sort()).toEqual(['get on the target', 'put on another node']);
+});
