@@ -169,7 +169,7 @@ describe('etcd from a Compose file', () => {
   it('boots after init', async () => {
     const folder = project();
     expect((await inProcess(folder, 'init')).out).toMatch(/nodes +n1, n2, n3\njobs +cluster_init/);
-    const { code, out, err } = firedrillIn(folder, 'boot');
+    const { code, out, err } = await inProcess(folder, 'boot');
     expect([code, out], err).toEqual([0, expect.stringContaining('cluster-init | OK')]);
   });
 

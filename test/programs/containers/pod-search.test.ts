@@ -6,7 +6,6 @@ import { beforeAll, expect, it } from 'vitest';
 import { readConfig } from '../../../src/campaign/config.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import type { DefinedSystem } from '../../../src/library/firedrill.ts';
-import { firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
@@ -127,7 +126,7 @@ it('a pass lists what was not simulated, and --verify notices a change in it', {
   );
   expect([code, out]).toEqual([0, expect.stringContaining(notSimulated.join('; '))]);
   writeFileSync(join(folder, 'log.yaml'), manifests({ hasClaim: false, ip: '192.0.2.2' }));
-  expect(JSON.parse(firedrillIn(folder, 'gate', '--verify', file, '--json').out).problems).toEqual([
+  expect(JSON.parse((await inProcess(folder, 'gate', '--verify', file, '--json')).out).problems).toEqual([
     `pods: ${notSimulated[1]}: changed`,
   ]);
 });
