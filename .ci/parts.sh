@@ -1,7 +1,8 @@
 # The parts of .ci/run. The part NAME is the function part_NAME, and NAME:ARGUMENT gives it an argument.
 
-# The tests and the whole sweeps are cut so that a part should end within 15 minutes on two cores.
-if is_whole; then TEST_SHARDS=16; else TEST_SHARDS=3; fi
+# The tests and the whole sweeps are cut so that a part should end within 15 minutes on two cores. Each shard loads and warms up
+# the simulator again, so there are no more than that needs.
+if is_whole; then TEST_SHARDS=16; else TEST_SHARDS=2; fi
 SCENARIO_SHARDS=4
 PAIR_SEEDS=(1..40 41..80 81..120 121..160 161..200)
 STORAGE_TEST=test/programs/linux/servers/storage.test.ts
@@ -157,7 +158,8 @@ part_runbooks() {
     node scripts/check/runbooks.mjs "$work/runbooks" "$FIREDRILL_PACKAGE"
 }
 
-# The runbook of the etcd example, and its gate with one incident, one seed and no rollback.
+# The runbook of the etcd example, and its gate with one incident, one seed and no rollback. Upgrades and releases that are
+# canaries have their own tests, so etcd gets them only in whole sweeps.
 part_etcd() {
   local scenarios=(replace-member)
   ! is_whole || scenarios+=(restore-snapshot nospace-alarm majority-loss)
@@ -168,6 +170,7 @@ part_etcd() {
     echo '{ "type": "module" }' >package.json &&
     cp -al "$work/orders/node_modules" . &&
     sed -i 's/seeds: 3/seeds: 1/; s/rollback: true, //; s/quorum-loss, .*]/quorum-loss]/' firedrill.gate.yaml &&
+    { is_whole || sed -i '/^upgrade:/d; /^canaries:/d' firedrill.gate.yaml; } &&
     npx firedrill run "${scenarios[@]}" --jobs 1 &&
     npx firedrill gate --policy firedrill.gate.yaml --commit ci --jobs 1 &&
     npx firedrill gate --verify reports/gate/attestation.json

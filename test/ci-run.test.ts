@@ -36,7 +36,7 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
 });
 
 it.each([
-  ['', 3],
+  ['', 2],
   ['whole', 16],
 ])('the parts of the tests run each shard once, with the sweeps "%s"', (sweeps, count) => {
   const script = `
