@@ -6,6 +6,7 @@ import { MOMENTS } from '../../../system/definition/roles.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ELECTION_STEPS } from '../../faults/election-steps.ts';
 import { FIREWALL } from '../../faults/firewall.ts';
+import { READER } from '../../faults/further-lanes.ts';
 import type { Repertoire } from '../repertoire.ts';
 import {
   type CheckedScript,
@@ -80,6 +81,23 @@ const BEHIND_FIREWALL = scriptWith([], (script, { moves }, start) => {
   return endOf(wall);
 });
 
+/** Writes that were under way may still be acknowledged when the leader is gone, so only a later one is its successor's. */
+const SUCCESSOR_WRITE = 4;
+
+/**
+ * A client keeps reading from a leader that is replaced during a pause. The leader wakes before it can hear of that, with
+ * timers that have stood still. The client stays while it steps down.
+ */
+const WAKING_LEADER = scriptWith([PAUSE], (script, repertoire, start) => {
+  const { longestUs } = repertoire.moves;
+  const asleep = script.add(PAUSE, start, LEADER, { jump: 0 }, longestUs);
+  const apart = script.cut(following(asleep, 0), REACHER, longestUs);
+  const reader = script.setting(READER, following(asleep, 0), REACHER, {}, longestUs);
+  script.end([asleep], next(MOMENTS.acknowledgement, asleep, 0, SUCCESSOR_WRITE));
+  script.end([apart, reader], endOf(asleep, SECOND));
+  return endOf(asleep, SECOND);
+});
+
 export const TAKEOVER_SCRIPTS: readonly CheckedScript[] = [
   // It shows something only if the old leader is the first to stand again, so a plan has it twice.
   REPEATED_ELECTION,
@@ -88,4 +106,5 @@ export const TAKEOVER_SCRIPTS: readonly CheckedScript[] = [
   LOST_CANDIDATE,
   LATE_ANSWERS,
   BEHIND_FIREWALL,
+  WAKING_LEADER,
 ];
