@@ -59,7 +59,14 @@ function systemFor({ bug, workload, service, more }: Pick<Row, 'bug' | 'workload
   });
   const text = configText('javascript', [], 'null', { workload: workload.kind } as Parameters<typeof configText>[3]);
   const body = text.replace(/^import .*/, '').replace('export default defineSystem', 'return');
-  const written = new Function('USUAL_FAULTS', 'DISK_ERRORS', body)(USUAL_FAULTS, DISK_ERRORS);
+  const {
+    settings: _,
+    cluster,
+    ...common
+  } = new Function('USUAL_FAULTS', 'DISK_ERRORS', body)(USUAL_FAULTS, DISK_ERRORS);
+  // The store always has the same three members, and no actions.
+  const faults = common.faults.filter((kind: string) => !kind.startsWith('action.'));
+  const written = { ...common, ...cluster({ voters: NODES.length }), faults };
   const [entry, adapter] = ['store.mjs', 'adapter.mjs'].map((name) => pathToFileURL(join(root, name)));
   const serviceOf = (name: string) => [
     name,
