@@ -1,14 +1,18 @@
 import { describe, expect, it } from 'vitest';
+import { cut } from '../../src/campaign/reduce/shrink/cut.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { register } from '../../src/engine/systems/known.ts';
 import { EVERYBODY, FaultScript } from '../../src/faults/script.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { storyOf } from '../../src/plan/rounds.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
+import { explainRun, failedRun } from '../../src/report/explain/explain.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { unfoundedSteps } from '../support/true-steps.ts';
 import { type Moment, SILENCE, type Sketch, sketched } from './members-store.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -58,7 +62,17 @@ async function storeWith(names: readonly string[], { answer, more }: Pick<Sketch
   }
   const round = (params: FaultPlan['params']) =>
     play((script) => script.add('cluster.round', at(1), EVERYBODY, params));
-  return { run, play, round, planOf: (seed: number) => strategyOf('members', { system })(seed) };
+  async function stepsOf(plan: RunPlan): Promise<string[]> {
+    const recorded = await runOn(system, plan, { recording: true });
+    const [explanation, [finding]] = [explainRun(system, recorded), recorded.result.findings];
+    if (explanation === null || finding === undefined) return [];
+    expect(unfoundedSteps(explanation, { ...failedRun(system, recorded, finding), records: recorded.records })).toEqual(
+      [],
+    );
+    return explanation.steps.map(({ text }) => text);
+  }
+  register(system);
+  return { run, play, round, stepsOf, planOf: (seed: number) => strategyOf('members', { system })(seed) };
 }
 
 describe('the walk through memberships', () => {
@@ -90,6 +104,20 @@ describe('the walk through memberships', () => {
     expect(storyOf(params)).toBe(
       'with one voter, a node is added while that node is away, and then a node is needed for the quorum',
     );
+  });
+
+  it('is cut down to the round that fails', async () => {
+    const answer: Sketch['answer'] = ({ op }, { store }) =>
+      op === 'append' && votersAfter(store.actions).length === 1 ? SILENCE : undefined;
+    const { run, planOf } = await storeWith(['add', 'remove'], { answer });
+    const whole = planOf(1);
+    const faults = whole.faults.map((round) => ({ ...round, params: { ...round.params, steps: 1 } }));
+    const { result: failed, ending } = await run({ ...whole, faults });
+    const { plan } = await cut(failed, async (shorter) => {
+      const tried = await run(shorter);
+      return tried.ending === ending ? tried.result : undefined;
+    });
+    expect(plan.faults.map(({ params }) => params)).toMatchObject([{ change: 'remove', fromVoters: 2 }]);
   });
 
   it('keeps a majority of the first voters if nodes are wiped', async () => {
@@ -136,6 +164,15 @@ describe('an action that has failed', () => {
   ])('is repeated after the faults, and with no answer for %d ms the run ends as %s', async (ms, ending, actions) => {
     const stuck = ignoring(({ upMs }) => upMs > 2_500 && upMs < ms);
     expect(await (await storeWith(['add', 'remove'], stuck)).play(secondRemoval)).toMatchObject({ ending, actions });
+  });
+
+  it('is explained by its last success and its failures', async () => {
+    const { play, stepsOf } = await storeWith(
+      ['add', 'remove'],
+      ignoring(({ upMs }) => upMs > 2_500),
+    );
+    const steps = await stepsOf((await play(secondRemoval)).result.plan);
+    expect(steps.join('\n')).toMatch(/remove on n3: acknowledged.*remove on n2: .*unknown/s);
   });
 
   it('may be refused at a size at which it has never worked', async () => {
