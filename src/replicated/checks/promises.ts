@@ -13,6 +13,7 @@ import { placeOf } from '../../system/definition/settings.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { PromiseKey } from './check.ts';
 import { CONVERGENCE } from './convergence.ts';
+import { isOnByDefault } from './switches.ts';
 
 type Bound<Key extends PromiseKey> = Exclude<NonNullable<Resolved['promises']>[Key], false | undefined>;
 type Defaults = NonNullable<RunPlan['promises']>;
@@ -29,8 +30,6 @@ export function defaultsAfter(firstWriteUs: Us): Defaults {
   const outageMs = Math.max(OUTAGE_MS_MIN, 100 * Math.ceil((2 * firstWriteUs) / (100 * MS)));
   return { idleCatchUp: true, slowdownMax: USUAL_SLOWDOWN, outageMs, catchUpMs: OUTAGES_IN_CATCH_UP * outageMs };
 }
-
-export const isOnByDefault = (key: PromiseKey): key is keyof Defaults => key in defaultsAfter(0);
 
 const nodesMinOf = (key: string): number => (key === 'slowdownMax' ? 1 : key === 'catchUpMs' ? 2 : 3);
 

@@ -7,7 +7,6 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { broken } from '../../sim/invariant.ts';
 import type { Failure, PromiseKey } from './check.ts';
-import { isOnByDefault } from './promises.ts';
 
 /** The keys of a definition that switch checks off. */
 export interface Switches {
@@ -32,6 +31,11 @@ export function notice({ world }: Engine, text: string, promise?: string): void 
   factsIn(world).add('logged', { kind: 'observation', line });
   leaveNote(world, 'phase', `notices ${text}`);
 }
+
+const ON_BY_DEFAULT = ['idleCatchUp', 'slowdownMax', 'outageMs', 'catchUpMs'] as const;
+
+export const isOnByDefault = (key: PromiseKey): key is (typeof ON_BY_DEFAULT)[number] =>
+  ON_BY_DEFAULT.some((each) => each === key);
 
 export function hintOf(failure: Failure): { readonly hint?: string } {
   const { site, switch: key } = failure;

@@ -5,9 +5,9 @@ import { NEVER_RETURNED } from '../../engine/histories/sequential-model.ts';
 import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, nameOf, type WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import { expectedOutput, operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
-import { READ_LEVELS } from '../../engine/histories/workloads/read-level-form.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { InputError } from '../../plan/input/diagnostics.ts';
+import { READ_LEVELS } from '../../system/definition/read-level-form.ts';
 
 const [name, count] = [z.string(), z.int().min(0)];
 const flag = z.boolean().exactOptional();

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
-import { READ_LEVELS } from '../../engine/histories/workloads/read-level-form.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { formBy, STATE_IN_MEMORY } from './memory-form.ts';
+import { READ_LEVELS } from './read-level-form.ts';
 
 const callable = z.custom((value) => typeof value === 'function', 'expected a function');
 const span = z.int().min(1).max(3_600_000).optional();

@@ -1,3 +1,4 @@
+import { sortedKeys } from '../../../plan/sorted-keys.ts';
 import { ALLOWANCES, allows } from './allowances.ts';
 import {
   type Anomaly,
@@ -60,7 +61,7 @@ export function operationsOf(workload: WorkloadKind): readonly string[] {
   const { operations, levels } = kindOf(workload);
   return [
     ...operations,
-    ...Object.keys(readLevelsOf(workload)).flatMap((level) => (levels ? nameAtLevel(levels.op, level) : [])),
+    ...sortedKeys(readLevelsOf(workload)).flatMap((level) => (levels ? nameAtLevel(levels.op, level) : [])),
     ...given(hasWatches(workload), 'watch', 'poll', 'unwatch'),
     ...given(workload.dump, 'dump'),
     ...given(workload.fill, 'fill'),

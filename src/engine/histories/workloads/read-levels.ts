@@ -2,7 +2,7 @@
  * Reads that name a level of the workload's `readLevels`, each of which has a promise of its own.
  * A follower may apply an entry before the leader does. So a read that may lag is never held against a linearizable one.
  */
-import { MS } from '../../../sim/time.ts';
+import { sortedKeys } from '../../../plan/sorted-keys.ts';
 import { allows } from './allowances.ts';
 import { type Anomaly, type Attempt, firstFrom, isOk, levelOf, returnOf } from './attempt.ts';
 import type { Scope } from './going-back.ts';
@@ -51,8 +51,9 @@ export function checkLevels(workload: WorkloadKind, checks: LevelChecks, history
     levelOf(read.input) === undefined ? checks.isLinearizable : isLinearizable(workload, read),
   );
   let found = checks.isWritten(history) ?? (checks.checksLinearizable ? null : checks.goesBack(strict, 'cluster'));
-  for (const [name, level] of Object.entries(readLevelsOf(workload))) {
-    if (level.linearizable) continue;
+  for (const name of sortedKeys(readLevelsOf(workload))) {
+    const level = readLevelsOf(workload)[name];
+    if (level === undefined || level.linearizable) continue;
     const own = withReads(({ input }) => levelOf(input) === name);
     found ??= tooStale(checks, own, name, level) ?? goesBackInProcess(checks, own, name, level);
   }
@@ -71,7 +72,7 @@ function tooStale(checks: LevelChecks, history: Attempt[], name: string, { stale
   const originals = new Map<Attempt<unknown>, Attempt>();
   const earlier = history.map((attempt) => {
     if (attempt.input.op !== checks.op) return attempt;
-    const lastDue = answers[firstFrom(answers, attempt.callUs - staleMs * MS, returnOf) - 1];
+    const lastDue = answers[firstFrom(answers, attempt.callUs - staleMs * 1_000, returnOf) - 1];
     const moved = { ...attempt, callSeq: (lastDue?.returnSeq ?? -1) + 0.5 };
     originals.set(moved, attempt);
     return moved;
