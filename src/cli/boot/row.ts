@@ -1,6 +1,6 @@
 import { readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
-import { settingOption } from '../run/row.ts';
+import { settingOption } from '../setting-option.ts';
 import type { BootOptions } from './boot.ts';
 
 export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }> = {

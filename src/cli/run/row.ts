@@ -5,6 +5,7 @@ import type { Without } from '../../plan/without.ts';
 import { DEFAULT_SEED } from '../../scenarios/selection/select.ts';
 import { readJobs, readSeeds } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
+import { settingOption } from '../setting-option.ts';
 import type { RunCommandOptions } from './run.ts';
 
 export const RUN: Row<{ readonly name: 'run'; readonly options: RunCommandOptions }> = {
@@ -102,16 +103,6 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     keepLogs: text(values, 'keep-logs'),
     ...historyOption(values),
   };
-}
-
-export function settingOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'values'> {
-  const pairs = text(values, 'setting')?.split(/,(?=\w+=)/);
-  const entries = pairs?.map((pair) => {
-    const [, name, value] = /^(\w+)=(.*)$/.exec(pair) ?? [];
-    if (name === undefined) throw new UserError(`--setting ${pair} has no name and value`, 'write such as voters=5');
-    return [name, value];
-  });
-  return entries === undefined ? {} : { values: Object.fromEntries(entries) };
 }
 
 function profilesOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'profiles'> {
