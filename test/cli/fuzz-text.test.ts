@@ -132,7 +132,7 @@ describe('the report of a campaign', () => {
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model; 1 vacuous = 0.1 % of at most 0.5 %',
       '0 of 996 failed, so with 95 % confidence fewer than 3 in 996 such runs fail (only seeds with a verdict count)',
-      'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
+      'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of kimberlite (swarm)',
       'median run: 25180 events, 90 acknowledged operations, 5 faults that took effect',
       'the median of acknowledged is 90, it should be at least 100',
       'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of simulated time a second',

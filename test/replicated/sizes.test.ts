@@ -121,7 +121,7 @@ describe('a search of several clusters', () => {
     expect(await plansOf(system, 30, 3)).toEqual(plans);
     const sizesOf = (source: string): unknown[] =>
       distinct(plans.filter(({ derived }) => derived?.startsWith(source)).map(({ cluster }) => cluster.replicaCount));
-    expect(['round', 'copies', 'storm'].map(sizesOf)).toEqual(Array(3).fill([1, 2]));
+    expect(['round', 'scripts', 'storm'].map(sizesOf)).toEqual(Array(3).fill([1, 2]));
     for (const { name, draw } of system.generators!.filter(({ name }) => ['rounds', 'copies'].includes(name))) {
       const modes = Array.from({ length: 16 }, (_, seed) => draw(seed).settings!['chosen.mode']);
       expect([name, distinct(modes)]).toEqual([name, ['first', 'other']]);

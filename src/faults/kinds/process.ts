@@ -79,7 +79,7 @@ function startAgain(strike: Strike, hosts: readonly number[]): void {
 export const PROCESS_PAUSE = defineKind({
   kind: 'process.pause',
   words: 'the host is paused, and later continues',
-  describe: ({ jump }) => `the host is paused${jump === 0 ? ' with its timers' : ''}, and later continues`,
+  describe: ({ jump }) => `the host is paused${jump === 0 ? ' with its timers' : ''}`,
   disturbs: 'progress',
   ways: ['pause'],
   strong: { jump: 1 },

@@ -15,7 +15,7 @@ import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
 /** A circumstance is a crash point together with what came before it, such as a kill. */
-const SORTS = [
+export const SORTS = [
   'crash point',
   'circumstance',
   'mark',

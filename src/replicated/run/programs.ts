@@ -73,8 +73,9 @@ export class ClusterPrograms {
     this.state = state;
     this.sleeping = new SleepingNodes(engine);
     const { clients, demands } = cluster;
-    const { workload } = definition.given;
-    this.onDenied = clients && watchDenials(engine.world, kernels, clients, workload ?? broken('no workload'));
+    this.onDenied =
+      clients &&
+      watchDenials(engine.world, kernels, clients, definition.given.workload ?? broken('clients lack a workload'));
     for (const machine of engine.world.machines) {
       const lanes = clients?.on(machine.id) && clients.addLanes(machine);
       if (lanes !== undefined) setLanes(firstItem(itemAt(faults.installations, machine.id).units), lanes);

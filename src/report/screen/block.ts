@@ -44,6 +44,7 @@ const ACTOR_WIDTH_MAX = 12;
 const NAME_WIDTH_MAX = 20;
 const SOURCE_WIDTH_MAX = 32;
 const MARK_WIDTH_MAX = 30;
+const TEXT_WIDTH_MIN = 3;
 const STEP_LINES_MAX = 2;
 const ROUND_LINES_MAX = 5;
 
@@ -55,7 +56,10 @@ function tailOf({ text, source = '', mark = '' }: BriefStep, width: number): str
   const joined = (place: string, words: string): string => (place && `  ${place}`) + (words && `  <- ${words}`);
   const [place, words] = [shownText(source), shownText(mark)];
   if (widthOf(shownText(text) + joined(place, words)) <= width) return joined(place, words);
-  return joined(clipped(place, SOURCE_WIDTH_MAX, 'end'), clipped(words, MARK_WIDTH_MAX));
+  const short = clipped(place, SOURCE_WIDTH_MAX, 'end');
+  // A long name of a host leaves less room.
+  const left = width - TEXT_WIDTH_MIN - widthOf(joined(short, ' '));
+  return joined(short, clipped(words, Math.min(MARK_WIDTH_MAX, left + 1)));
 }
 
 /** A step may end with a function of its stack. Without parentheses, a name such as `append` reads as a word. */
