@@ -109,14 +109,15 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
   }
 });
 
-it('a node falls far behind with the first value of each setting, and other situations vary them', async () => {
+it('a node falls far behind with every value of a setting, and mostly with the first', async () => {
   const services = { a: { entry, args: ['{{every}}'] }, b: entry };
   const system = await store('none', { services, settings: { every: [1, 2] }, faults: ['process.pause'] });
-  const plans = seeds(40).map(strategyOf('storm', { system }));
+  const plans = seeds(200).map(strategyOf('storm', { system }));
   const groups = Map.groupBy(plans, ({ faults }) => faults[0]!.endsOn?.mark === 'burst-done');
-  const valuesOf = (isBehind: boolean) =>
-    new Set(groups.get(isBehind)!.map(({ settings }) => settings!['chosen.every']));
-  expect([valuesOf(true), valuesOf(false)]).toEqual([new Set(['1']), new Set(['1', '2'])]);
+  const countOf = (isBehind: boolean, value: string) =>
+    groups.get(isBehind)!.filter(({ settings }) => settings!['chosen.every'] === value).length;
+  expect(countOf(true, '1')).toBeGreaterThan(2 * countOf(true, '2'));
+  expect(Math.min(countOf(true, '2'), countOf(false, '1'), countOf(false, '2'))).toBeGreaterThan(0);
 });
 
 it('the search repeats an action, and hits it at one crash point after another', async () => {

@@ -18,10 +18,11 @@ import { alone, handOn } from '../campaign/searches.ts';
 import { definition } from '../fixtures/incidents/config.ts';
 import { sketched } from './members-store.ts';
 
+const ofThree = (keys) => resolved({ services: { n1: {}, n2: {}, n3: {} }, ...keys });
 const SEEN = { hasLeader: true, hasCrashPoints: true, hasTransfer: false };
 const KINDS = [...USUAL_FAULTS, ...DISK_ERRORS];
 const ALL = possibleLevels(
-  resolved({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }),
+  ofThree({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }),
   CLUSTER_KINDS,
   SEEN,
 );
@@ -64,7 +65,7 @@ describe('the levels', () => {
   it('are only those that the config allows', () => {
     const nothing = { hasLeader: false, hasCrashPoints: false, hasTransfer: false };
     const levels = possibleLevels(
-      resolved({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }),
+      ofThree({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }),
       CLUSTER_KINDS,
       nothing,
     );
@@ -84,7 +85,7 @@ describe('the levels', () => {
     ],
   ])('of messages and names need their like among the faults, such as %s', (missing, left) => {
     const faults = KINDS.filter((kind) => kind !== missing);
-    const levels = possibleLevels(resolved({ workload: { kind: 'log' }, faults }), CLUSTER_KINDS, {
+    const levels = possibleLevels(ofThree({ workload: { kind: 'log' }, faults }), CLUSTER_KINDS, {
       ...SEEN,
       hasSockets: true,
     });
