@@ -149,19 +149,19 @@ it('clients leave a spare alone, which has none of their keys', async () => {
 });
 
 it.each([
-  [{ spares: ['n4'] }, ['remove n3', 'remove n2'], ['s1']],
-  [{ learners: ['n4'] }, ['remove n3', 'remove n4', 'remove n2'], ['s1', 's2']],
-  [{ spares: ['n4'] }, ['remove n3', 'add n4', 'remove n2'], ['s1', 's2', 's3']],
-  [{ learners: ['n4'] }, ['remove n3', 'promote n4', 'remove n2'], ['s1', 's2', 's3']],
-])('with %j, a majority of the voters stays after %j', async (more, actions, fired) => {
+  [{ spares: ['n4'] }, ['remove n3', 'remove n2', 'remove n1'], ['s1', 's2']],
+  [{ learners: ['n4'] }, ['remove n3', 'remove n2', 'remove n1'], ['s1', 's2']],
+  [{ spares: ['n4'] }, ['remove n3', 'add n4', 'remove n2', 'remove n1'], ['s1', 's2', 's3', 's4']],
+  [{ learners: ['n4'] }, ['remove n3', 'promote n4', 'remove n2', 'remove n1'], ['s1', 's2', 's3', 's4']],
+])('with %j, one voter stays after %j', async (more, actions, fired) => {
   const result = await resultOfSketch({ size: 4, more: { ...more, ...acting(...actions) } });
   expect(result).toMatchObject({ verdict: 'passed', faultsFired: fired });
 });
 
 it('a spare that joins as a learner gets no vote by calling itself a follower', async () => {
-  const more = { spares: ['n4'], learners: ['n4'], ...acting('remove n3', 'remove n2') };
+  const more = { spares: ['n4'], learners: ['n4'], ...acting('remove n3', 'remove n2', 'remove n1') };
   const result = await resultOfSketch({ size: 4, state: () => false, more });
-  expect(result).toMatchObject({ verdict: 'passed', faultsFired: ['s1'] });
+  expect(result).toMatchObject({ verdict: 'passed', faultsFired: ['s1', 's2'] });
 });
 
 it('no quorum is healed while it is unknown whether a learner was promoted', async () => {

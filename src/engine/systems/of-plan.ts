@@ -8,9 +8,6 @@ import type { System } from '../system.ts';
 /** Enough to describe a run. To make one, use {@link preparedFor}. */
 export const inClusterOf = (system: System, plan: Naming): System => system.clusters?.of(plan)?.system ?? system;
 
-export const systemsOfClusters = (system: System): System[] =>
-  system.clusters?.all.map((cluster) => cluster.system) ?? [system];
-
 /** Every cluster is one. The deterministic layer, which has the type of a system, knows no promises. */
 export interface PreparableCluster extends Cluster<System> {
   prepare(): Promise<void>;

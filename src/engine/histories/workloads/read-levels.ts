@@ -24,7 +24,7 @@ export interface LevelChecks {
   goesBack(history: readonly Attempt[], scope: Scope): Anomaly | null;
 }
 
-export const TOO_STALE = 'read is too stale';
+const TOO_STALE = 'read is too stale';
 
 export const readLevelsOf = (workload: WorkloadKind): Readonly<Record<string, ReadLevel>> =>
   ('readLevels' in workload ? workload.readLevels : undefined) ?? {};

@@ -13,7 +13,7 @@ import type { Repertoire } from '../repertoire.ts';
 export const PAUSE_US_MAX: Us = 3 * SECOND;
 
 /** Adds a quiet stretch within a script, and returns the moment at which the script can go on. */
-export type Check = (from: Trigger) => Trigger;
+type Check = (from: Trigger) => Trigger;
 
 export interface CheckedScript {
   /** It is left out unless the definition allows these kinds of faults, and has so many voters. */
