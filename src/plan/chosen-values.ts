@@ -27,7 +27,11 @@ export function valuesIn(plan: Naming): ChosenValues {
 export const asSettings = (values: ChosenValues): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [CHOSEN + name, value]));
 
-const pairsOf = (values: ChosenValues): string[] => Object.entries(values).map(([name, value]) => `${name}=${value}`);
+/** A stored plan has sorted keys, and a cluster must have one name everywhere. */
+const pairsOf = (values: ChosenValues): string[] =>
+  Object.entries(values)
+    .map(([name, value]) => `${name}=${value}`)
+    .sort();
 
 /** The option of `run` that names them, with a space before it. */
 export const settingWords = (values: ChosenValues = {}): string =>

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { unlistedCluster } from '../../engine/systems/of-plan.ts';
 import { type ChosenValues, type Naming, valuesIn, valuesText } from '../../plan/chosen-values.ts';
 import { listText } from '../../plan/count-text.ts';
+import { declareNames } from '../../plan/publishing/knowledge.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { firstItem } from '../../sim/invariant.ts';
 import { type GivenDefinition, givenDefinitionOf } from './defined.ts';
@@ -126,6 +127,7 @@ export function clusterDefinitionsOf(given: VaryingDefinition): readonly Cluster
         Object.entries(combination).map(([name, value]) => [name, plannedValue(settings[name], value)]),
       );
     const names = [...new Set(combinations.map((combination) => valuesText(planned(combination))))];
+    declareNames(...names);
     return combinations.map((combination) => {
       const values = planned(combination);
       const narrowed = Object.entries(combination).map(([name, value]) => [name, [value]]);
