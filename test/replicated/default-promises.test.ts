@@ -1,3 +1,4 @@
+// @module-tag always
 import { describe, expect, it } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { FaultScript } from '../../src/faults/script.ts';

@@ -1,3 +1,4 @@
+// @module-tag always
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';

@@ -1,3 +1,4 @@
+// @module-tag always
 import { describe, expect, it } from 'vitest';
 import { cut } from '../../src/campaign/reduce/shrink/cut.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';

@@ -1,3 +1,4 @@
+// @module-tag always
 import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';

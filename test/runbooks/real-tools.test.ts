@@ -1,3 +1,4 @@
+// @module-tag always
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../src/library/node.ts';
 import { IDLE, needs } from '../programs/linux/kit.ts';
