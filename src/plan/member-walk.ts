@@ -16,6 +16,9 @@ export const TROUBLES = {
   'slow-leader': 'while the answers to the leader are late',
   'stranded-leader': 'by a leader that is cut off before it is done',
   minority: 'by a leader that has just lost its quorum',
+  restarts: 'before followers restart, one at a time',
+  'interrupted-vote':
+    'while a voter is down, which is killed in the next election and then asked by the outdated former leader',
 } as const;
 
 export type Trouble = keyof typeof TROUBLES;

@@ -194,7 +194,10 @@ describe('an action that has failed', () => {
 it('a transfer that has had no effect is repeated, and passes if it has one then', async () => {
   const answer: Sketch['answer'] = ({ name }, { upMs }) =>
     name === 'crown' && upMs > 900 && upMs < 1_500 ? null : undefined;
-  const { play } = await storeWith(['crown'], { answer });
+  const { play } = await storeWith(['crown'], {
+    answer,
+    more: { properties: { 'transfers work under writes': false } },
+  });
   const { ending, actions } = await play((script) => script.add('action.crown', at(1), onHost(2), {}));
   expect([ending, actions]).toEqual(['passed', ['crown n3']]);
 });

@@ -50,6 +50,12 @@ export class ActionTries {
     this.transfers = run.learned === null ? [] : transfersIn(run.learned, maintenanceOf(run.definition));
   }
 
+  /** Whether the cluster is fit to show what an action does. */
+  get isPossible(): boolean {
+    const { hasDamage, lost } = this.cluster;
+    return !hasDamage && lost.pending.size === 0 && !this.clients.isActing;
+  }
+
   /** The members that an action may concern, beginning with this node. */
   membersFrom(first: Machine): Machine[] {
     const members = this.cluster.nodes.filter((node) => this.cluster.excuseOf(node) === undefined);
@@ -59,10 +65,10 @@ export class ActionTries {
   /** Tries until the system's time is over, and then fails the run. The clients write between the tries, because many actions need new entries. */
   demand(demand: Demand, isHit: () => boolean): void {
     const { engine } = this.run;
-    const { demands, hasDamage, lost } = this.cluster;
+    const { demands } = this.cluster;
     const { failure, name, nodes } = demand;
     const [first] = nodes;
-    if (first === undefined || hasDamage || lost.pending.size > 0 || this.clients.isActing) return;
+    if (first === undefined || !this.isPossible) return;
     leaveNote(engine.world, 'phase', `repeats the action ${name}, now that no fault is in force`);
     const fromUs = engine.world.nowUs;
     const isOpen = (): boolean => engine.running && !isHit();
@@ -86,7 +92,7 @@ export class ActionTries {
   }
 
   /** Undefined if the operator has left the action out, or if it is still under way. */
-  private call(name: string, node: Machine, isHit: () => boolean): Call | undefined {
+  call(name: string, node: Machine, isHit: () => boolean): Call | undefined {
     const { operator, clients } = this;
     const before = operator.calls.length;
     if (!operator.begin({ name, node })) return undefined;

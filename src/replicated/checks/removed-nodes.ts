@@ -13,7 +13,7 @@ const ELECTIONS = 3;
 
 export const DISTURBS: Failure = {
   site: 'removed nodes do not disturb',
-  words: `the members held ${ELECTIONS} elections in {waitedUs} without a fault, while {on} kept standing for election after its removal`,
+  words: `the members held ${ELECTIONS} elections in {waitedUs} without a fault of the leader or its quorum, while {on} kept standing for election after its removal`,
   switch: 'properties',
 };
 

@@ -4,6 +4,7 @@
  */
 import type { Finding } from '../../plan/result.ts';
 import { APPLIED } from './applied.ts';
+import { BUSY_TRANSFERS } from './busy-transfers.ts';
 import type { Check, CheckMoment, Failure } from './check.ts';
 import type { ClientCheck, ClusterCheck } from './context.ts';
 import { CONVERGENCE } from './convergence.ts';
@@ -21,6 +22,7 @@ import { PROGRESS } from './progress.ts';
 import { REJOINING } from './rejoining.ts';
 import { REMOVED_NODES } from './removed-nodes.ts';
 import { REPEATED_ACTIONS } from './repeated-actions.ts';
+import { RESTARTED_FOLLOWERS } from './restarted-followers.ts';
 import { SLOWDOWN } from './slowdown.ts';
 import { STALLS_UNDER_LOAD } from './stalls-under-load.ts';
 import type { StateCheck } from './state-check.ts';
@@ -60,6 +62,8 @@ export const CLUSTER_CHECKS: readonly ClusterCheck[] = [
   REMOVED_NODES,
   REPEATED_ACTIONS,
   TRANSFERS,
+  BUSY_TRANSFERS,
+  RESTARTED_FOLLOWERS,
 ];
 
 export const FAILURES: readonly Failure[] = [...MEMBER_CHECKS, ...CLUSTER_CHECKS].flatMap(({ failures }) => failures);

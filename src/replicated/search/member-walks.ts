@@ -7,7 +7,7 @@ import { type Levels, PLAIN } from '../../plan/rounds.ts';
 import { itemAt } from '../../sim/invariant.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import type { PlanOf, Strategy } from '../../system/planner/strategy.ts';
-import { CUT, DELAY, POWER_LOSS } from '../rounds/levels.ts';
+import { CUT, DELAY, KILL, PAUSE, POWER_LOSS } from '../rounds/levels.ts';
 import type { Repertoire } from './repertoire.ts';
 import { ROUNDS, type RoundPlans } from './round-runs.ts';
 
@@ -15,9 +15,16 @@ const STRATEGY = 'members';
 /** These do most harm where the others can go on without the node that they take away. */
 const NEED_QUORUM: readonly Trouble[] = ['stranded-leader', 'minority', 'absent-peer', 'election', 'late-return'];
 /** The file calls of the usual writes would be hit before those of the change. */
-const AT_FILE_CALLS: readonly Trouble[] = ['crash-points', 'late-return'];
+const AT_FILE_CALLS: readonly Trouble[] = ['crash-points', 'late-return', 'interrupted-vote'];
 
 type Leg = Pick<WalkParams, 'change' | 'fromVoters'>;
+
+function fits(trouble: Trouble, { change, fromVoters }: Leg, draw: Stream): boolean {
+  // With more voters, one wrong vote elects nobody.
+  if (trouble === 'interrupted-vote') return fromVoters === 3;
+  if (trouble === 'restarts') return fromVoters >= (change === 'remove' ? 4 : 3);
+  return fromVoters >= 3 || !NEED_QUORUM.includes(trouble) || draw.chance(1, 4);
+}
 
 export class MemberWalks {
   private readonly rounds: RoundPlans;
@@ -84,19 +91,25 @@ export class MemberWalks {
   /** The troubles are dealt like cards, so that one plan has most of them. */
   private withTroubles(legs: readonly Leg[], draw: Stream): WalkParams[] {
     const deck = legs.flatMap(() => draw.shuffle(this.troubles));
-    return legs.map((leg) => {
-      const at = deck.findIndex((each) => leg.fromVoters >= 3 || !NEED_QUORUM.includes(each) || draw.chance(1, 4));
+    const deal = (leg: Leg): WalkParams[] => {
+      const at = deck.findIndex((each) => fits(each, leg, draw));
       const meets = itemAt(deck.splice(at, 1), 0);
+      // It needs a new leader, and leaves the change of this leg to the next card.
+      if (meets === 'interrupted-vote')
+        return [{ ...leg, change: 'transfer', meets, steps: 1, ifBusy: 'wait' }, ...deal(leg)];
+      if (meets === 'restarts') return [{ ...leg, meets, steps: 1, ifBusy: 'wait' }];
       const isHasty = meets === 'slow-leader' || meets === 'minority';
       const steps = isHasty || draw.chance(1, 3) ? draw.pick([2, 2, draw.int(2, STEPS_MAX)]) : 1;
-      return { ...leg, meets, steps, ifBusy: steps > 1 && (isHasty || draw.chance(1, 2)) ? 'overlap' : 'wait' };
-    });
+      return [{ ...leg, meets, steps, ifBusy: steps > 1 && (isHasty || draw.chance(1, 2)) ? 'overlap' : 'wait' }];
+    };
+    return legs.flatMap(deal);
   }
 
   private get troubles(): Trouble[] {
-    const { moves, absences, restarts, crashPoint, ground } = this.repertoire;
+    const { moves, absences, restarts, crashPoint, transfers, ground } = this.repertoire;
     const hasLeader = ground.baseline.hasLeader === true;
     const [canCut, canFail] = [moves.kinds.includes(CUT), absences.length + restarts.length > 0];
+    const canHold = hasLeader && moves.kinds.includes(KILL) && moves.kinds.includes(PAUSE);
     const counts: Readonly<Record<Trouble, number>> = {
       nothing: 1,
       fault: Number(canFail),
@@ -109,6 +122,8 @@ export class MemberWalks {
       'slow-leader': moves.allowed(DELAY).length,
       'stranded-leader': 3 * Number(canCut),
       minority: Number(canCut),
+      restarts: 2 * Number(canHold),
+      'interrupted-vote': canHold && canCut && transfers.length > 0 ? 3 * crashPoint.length : 0,
     };
     return Object.entries(counts).flatMap(([trouble, count]) => Array<Trouble>(count).fill(trouble as Trouble));
   }

@@ -87,6 +87,11 @@ export class NodeStates {
     return Math.max(-1, ...[...this.current.values()].map(({ commit_number = -1 }) => commit_number));
   }
 
+  /** What a node has last reported, also if its process has ended since. */
+  lastOf(node: Machine): NodeState | undefined {
+    return this.latest.get(node)?.state;
+  }
+
   /** Whether any node reports this field. */
   has(field: keyof NodeState): boolean {
     return [...this.latest.values()].some(({ state }) => state[field] !== undefined);

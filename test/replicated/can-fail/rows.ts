@@ -205,5 +205,8 @@ export const WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'They need a procedure for lost machines, and lost-machines.test.ts has the stores that fail them.': [
     ...['rejoin.steps', 'rejoin.args', 'rejoin.env', 'lost node does not rejoin', 'cluster grows again'],
   ],
+  'They need elections, and disturbances.test.ts has the stores that fail them.': [
+    ...['restarts do not disturb', 'transfers work under writes'],
+  ],
   'The config of init has no web service and no setup.': ['INV-CHECK', 'not-ready-from-saved-disks'],
 };

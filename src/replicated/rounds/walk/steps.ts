@@ -1,13 +1,30 @@
 /** The steps that the members and the pending changes allow now. */
 import type { Machine } from '../../../sim/host/machine.ts';
 import { ADD, PROMOTE, REMOVE } from '../../../system/definition/hosts.ts';
-import { canAct, learners, outsiders, tidyingActions } from '../actions.ts';
-import type { Round } from '../round.ts';
+import { canAct, endOfAction, learners, outsiders, tidyingActions } from '../actions.ts';
+import type { Round, Waiting } from '../round.ts';
 
 export interface Step {
   /** The name of the action. */
   readonly name: string;
   readonly node: Machine;
+}
+
+export interface Change {
+  /** The node of the first step, and the leader before it. Without known roles that is any voter. */
+  readonly node: Machine;
+  readonly leader: Machine;
+  /** Returns when the adapter has been called for the first step. From then on it is told to ask `via`. */
+  begin(via?: Machine): Waiting;
+  /** The same for the further steps. */
+  goOn(): Waiting;
+}
+
+export function* takeSteps(round: Round, change: Change): Waiting<Machine> {
+  yield* change.begin();
+  yield* change.goOn();
+  yield* endOfAction(round);
+  return change.node;
 }
 
 /** A removal without an answer may be repeated, or undone by an addition. */

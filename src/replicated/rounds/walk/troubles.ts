@@ -9,6 +9,8 @@ import { endOfAction } from '../actions.ts';
 import { CUT, DELAY, KILL, POWER_LOSS } from '../levels.ts';
 import { flood, write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
+import { interruptVote, restartFollowers } from './returns.ts';
+import { type Change, takeSteps } from './steps.ts';
 
 /** Answers that are so late keep a change uncommitted while writes and further steps arrive behind it. */
 const LATE_US: Us = 300 * MS;
@@ -17,16 +19,6 @@ const ELECTION_US: Us = 3 * SECOND;
 const AWAY_US_MAX: Us = 1_500 * MS;
 /** With so many further writes, the leader that is cut off has the longest log. */
 const TAIL = 16;
-
-export interface Change {
-  /** The node of the first step, and the leader before it. Without known roles that is any voter. */
-  readonly node: Machine;
-  readonly leader: Machine;
-  /** Returns when the adapter has been called for the first step. From then on it is told to ask `via`. */
-  begin(via?: Machine): Waiting;
-  /** The same for the further steps. */
-  goOn(): Waiting;
-}
 
 /** Returns the node that is the most likely to have got something wrong. */
 type Course = (round: Round, change: Change) => Waiting<Machine>;
@@ -47,14 +39,9 @@ export const COURSES: Readonly<Record<Trouble, Course>> = {
   },
   'stranded-leader': strandLeader,
   minority: askMinority,
+  restarts: restartFollowers,
+  'interrupted-vote': interruptVote,
 };
-
-function* takeSteps(round: Round, change: Change): Waiting<Machine> {
-  yield* change.begin();
-  yield* change.goOn();
-  yield* endOfAction(round);
-  return change.node;
-}
 
 /** Returns within the first round trips of the step, or just after its answer. */
 function* beginAndWait(round: Round, change: Change): Waiting {

@@ -19,8 +19,8 @@ import { writeAhead } from '../missing.ts';
 import { allFollow, prove } from '../proofs.ts';
 import { write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
-import { anyStep, firstStep, legalSteps, pickStep, type Step } from './steps.ts';
-import { type Change, COURSES } from './troubles.ts';
+import { anyStep, type Change, firstStep, legalSteps, pickStep, type Step } from './steps.ts';
+import { COURSES } from './troubles.ts';
 
 /** A system may be busy with the last change, but it may also have a least size. */
 const REFUSALS_MAX = 2;
