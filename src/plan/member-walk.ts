@@ -11,6 +11,7 @@ export const TROUBLES = {
   'late-return': 'while a member fails at a file call and stays away until an election',
   'power-loss': 'just before all nodes lose power',
   'absent-node': 'while that node is away',
+  'early-transfer': 'while that node is away, which is asked to lead as soon as it is back',
   'absent-peer': 'while another member is away',
   election: 'as the leader is lost',
   'slow-leader': 'while the answers to the leader are late',

@@ -107,6 +107,12 @@ describe('the walk through memberships', () => {
     );
   });
 
+  it('asks a node to lead as it comes back from its addition', async () => {
+    const { round } = await storeWith(['add', 'remove', 'crown']);
+    const { actions } = await round({ change: 'add', fromVoters: 2, meets: 'early-transfer', transfer: 'crown' });
+    expect(actions.slice(0, 3).join()).toMatch(/^remove (n.),add \1,crown \1$/);
+  });
+
   it('is cut down to the round that fails', async () => {
     const answer: Sketch['answer'] = ({ op }, { store }) =>
       op === 'append' && votersAfter(store.actions).length === 1 ? SILENCE : undefined;
@@ -143,6 +149,29 @@ describe('the walk through memberships', () => {
     await expect(round({ change: 'remove', away: 'kill' })).rejects.toThrow(
       'change cannot be combined with away: kill',
     );
+  });
+});
+
+describe('a round', () => {
+  it('measures the outage that the removal of an absent voter causes', async () => {
+    const endingAfter = async (outageMs: number): Promise<string> => {
+      let removedMs = -Infinity;
+      const answer: Sketch['answer'] = ({ op, name }, { upMs }) => {
+        if (name === 'remove') removedMs = upMs;
+        return op === 'append' && upMs < removedMs + outageMs ? SILENCE : undefined;
+      };
+      const { round } = await storeWith(['remove'], { answer, more: { faultMsMax: 8_000, timeoutMs: 20_000 } });
+      return (await round({ who: 'removed' })).ending;
+    };
+    expect([await endingAfter(6_000), await endingAfter(1_000)]).toEqual(['quorum-makes-no-progress', 'passed']);
+  });
+
+  it('lets a new leader tidy up last if no write follows', async () => {
+    const { round } = await storeWith(['crown', 'tidy']);
+    const actionsWith = async (traffic: string): Promise<string> =>
+      (await round({ leader: 'changed', traffic, transfer: 'crown' })).actions.slice(0, 2).join();
+    expect(await actionsWith('idle')).toMatch(/^crown (n.),tidy \1$/);
+    expect(await actionsWith('usual')).not.toContain('tidy');
   });
 });
 

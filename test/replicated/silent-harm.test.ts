@@ -65,6 +65,15 @@ describe('the lists of voters', () => {
     });
   });
 
+  it('fail if a member keeps a learner that the others lack', async () => {
+    const state = ({ node }: Moment) => ({ voters: ['n1', 'n2'], learners: node === 'n2' ? [] : ['n3'] });
+    const { findings } = await resultOfSketch({ state, more: { learners: ['n3'], timeoutMs: 6_000 } });
+    expect(findings[0]).toMatchObject({
+      site: 'voters agree',
+      args: { pending: 'n1 reports the learners n3, but n2 reports none' },
+    });
+  });
+
   it.each<[string, string[], Lists, Sketch?]>([
     ['their order differs', REJOIN, (now) => (now.node === 'n2' ? right(now).reverse() : right(now))],
     ['a removed node keeps its list', ['remove n3'], (now) => (now.node === 'n3' ? ALL : right(now))],
@@ -128,6 +137,21 @@ describe('writes that become slow in a fault', () => {
     ]);
     expect(await outcomeOf(Infinity, { slowdownMax: 10 })).toEqual(['writes-stay-slow']);
     expect(await outcomeOf(Infinity, { slowdownMax: 10_000 })).toEqual(['passed']);
+  });
+
+  it('fail in a quiet stretch, although they are fast again at the end', async () => {
+    const sketch = {
+      isLate: ({ upMs }: Moment) => upMs > 10_000 && upMs < 38_000,
+      more: { faults: ['net.partition'] },
+    };
+    const endingWith = async (hasStretch: boolean): Promise<string> => {
+      const result = await resultOf(sketch, (script) => {
+        script.cut(at(9), onHost(2), 2e6);
+        if (hasStretch) script.setting('load.quiet', at(12), onHost(0), {});
+      });
+      return endingOf(result);
+    };
+    expect([await endingWith(true), await endingWith(false)]).toEqual(['writes-stay-slow', 'passed']);
   });
 
   it('get time to recover', async () => {

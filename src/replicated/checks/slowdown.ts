@@ -1,4 +1,7 @@
-/** Notices writes that stay much slower after the faults than they were before the first one. */
+/**
+ * Notices writes that stay much slower after a fault than they were before the first one. An election or a restart often
+ * cures that, so each quiet stretch is checked too.
+ */
 
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { returnOf } from '../../engine/histories/workloads/attempt.ts';
@@ -28,12 +31,21 @@ const STAY_SLOW: Failure = {
 };
 
 export const SLOWDOWN: ClusterCheck = {
-  meaning: 'After the last fault, writes become nearly as fast as they were before the first.',
+  meaning: 'Whenever the faults have ended, writes become nearly as fast as they were before the first.',
   failures: [STAY_SLOW],
   monitor(run, cluster) {
     if (cluster.clients === undefined || !isUnattended(run.engine.plan)) return undefined;
     const slowdown = new Slowdown(run, cluster.clients, cluster.demands);
-    return { onRecovered: () => cluster.hasDamage || slowdown.check() };
+    let isQuiet = false;
+    return {
+      onQuiet() {
+        isQuiet = promised(run, 'slowdownMax') !== undefined;
+      },
+      onServing(isHit) {
+        if (isQuiet && !run.engine.nemesis.hasStopped) slowdown.check(isHit);
+      },
+      onRecovered: () => cluster.hasDamage || slowdown.check(),
+    };
   },
 };
 
@@ -63,7 +75,8 @@ class Slowdown {
     nemesis.endListeners.push(note);
   }
 
-  check(): void {
+  /** `isHit` is given between the faults, where the next one calls the check off. */
+  check(isHit?: () => boolean): void {
     const { engine, definition } = this.run;
     const { restUsMax } = engine.subject;
     const factor = promised(this.run, 'slowdownMax');
@@ -71,13 +84,13 @@ class Slowdown {
     const beforeUs = this.usualLatency();
     // The time to acquire a lock depends on its holder.
     if (beforeUs === undefined || !engine.running || !kindOf(this.clients.workload).hasData) return;
-    const telling = this.tellingWrites(Boolean(definition.promises?.slowdownMax));
+    const telling = this.tellingWrites(isHit !== undefined || Boolean(definition.promises?.slowdownMax));
     if (telling.length === 0) return;
     if (isPromised) countPromise(engine, STAY_SLOW);
     const limitUs = Math.max(beforeUs * (factor ?? USUAL_SLOWDOWN), beforeUs + NOISE_US);
     if (medianOf(telling.slice(-SAMPLES_MIN)) <= limitUs) return;
     const waitedUs = isPromised ? restUsMax : Math.min(LISTED_AFTER_US, restUsMax);
-    const afterUs = this.latencyAbove(limitUs, waitedUs, isPromised);
+    const afterUs = this.latencyAbove(limitUs, waitedUs, isPromised, isHit);
     if (afterUs === undefined) return;
     if (isPromised) this.demands.stall(STAY_SLOW.site, { beforeUs, afterUs, waitedUs, ...hintOf(STAY_SLOW) });
     else
@@ -99,20 +112,21 @@ class Slowdown {
 
   /**
    * Further writes can hide what the last restart would lose, so they need a reason. The first writes after a fault are
-   * often slow, and are such a reason only if the config itself names the promise.
+   * often slow, and are such a reason only between the faults, or if the config itself names the promise.
    */
-  private tellingWrites(isNamed: boolean): Attempt[] {
+  private tellingWrites(hasFirst: boolean): Attempt[] {
     const since = this.clients.writes.filter(({ callUs }) => callUs >= this.lastUs);
-    return since.filter(({ callUs }) => isNamed || callUs >= returnOf(firstItem(since)));
+    return since.filter(({ callUs }) => hasFirst || callUs >= returnOf(firstItem(since)));
   }
 
   /** Lets the clients work until their writes are fast again. Returns the latency if that does not happen in time. */
-  private latencyAbove(limitUs: Us, forUs: Us, isPromised: boolean): Us | undefined {
+  private latencyAbove(limitUs: Us, forUs: Us, isPromised: boolean, isHit = () => false): Us | undefined {
     const { clients, demands } = this;
     const earlier = clients.writes.length;
     const recent = (): Attempt[] => clients.writes.slice(Math.max(earlier, clients.writes.length - RECENT_WRITES));
     clients.isWorking = true;
-    const isFast = demands.wait(() => recent().length > 0 && medianOf(recent()) <= limitUs, forUs);
+    const isFast = demands.wait(() => isHit() || (recent().length > 0 && medianOf(recent()) <= limitUs), forUs);
+    if (isHit()) return undefined;
     const last = recent();
     demands.rest();
     // Writes that have become too rare to measure have not kept a promise either.

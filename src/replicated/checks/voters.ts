@@ -12,7 +12,15 @@ interface Report {
   readonly learners: NodeState['learners'];
 }
 
-const listOf = ({ voters }: Report): string => voters.toSorted().join(', ') || 'none';
+const listOf = (names: readonly string[]): string => names.toSorted().join(', ') || 'none';
+
+/** A wrong learner shows that the node holds a change which the others have dropped, or lacks one. */
+function differenceOf(first: Report, other: Report, list: 'voters' | 'learners'): FindingFacts | undefined {
+  const [expected, found] = [first[list], other[list]];
+  if (expected === undefined || found === undefined || listOf(expected) === listOf(found)) return undefined;
+  const pending = `${first.name} reports the ${list} ${listOf(expected)}, but ${other.name} reports ${listOf(found)}`;
+  return { on: other.name, pending, disputed: inOnlyOne(expected, found) };
+}
 
 /** The lists of the members, with the leader's first. In many systems only the leader has one. */
 function reportsOf(cluster: Members, states: KnownStates): Report[] {
@@ -33,12 +41,11 @@ function mismatchOf(cluster: Members, states: KnownStates): FindingFacts | undef
   const { members } = cluster;
   const [first, ...others] = reportsOf(cluster, states);
   if (first === undefined) return undefined;
-  const says = `${first.name} reports the voters ${listOf(first)}`;
-  const other = others.find((each) => listOf(each) !== listOf(first));
-  if (other !== undefined) {
-    const disputed = inOnlyOne(first.voters, other.voters);
-    return { on: other.name, pending: `${says}, but ${other.name} reports ${listOf(other)}`, disputed };
-  }
+  const says = `${first.name} reports the voters ${listOf(first.voters)}`;
+  const [difference] = (['voters', 'learners'] as const).flatMap((list) =>
+    others.flatMap((other) => differenceOf(first, other, list) ?? []),
+  );
+  if (difference !== undefined) return difference;
   const listingsOf = (node: Machine): Listing[] => {
     if (first.voters.includes(node.name)) return ['voter'];
     if (first.learners !== undefined) return [first.learners.includes(node.name) ? 'learner' : 'outside'];
@@ -57,7 +64,8 @@ function mismatchOf(cluster: Members, states: KnownStates): FindingFacts | undef
 
 export const VOTERS: StateCheck = stateCheck({
   name: 'voters agree',
-  meaning: 'All members report the same `voters`, and those agree with the changes that were acknowledged.',
+  meaning:
+    'All members report the same `voters` and `learners`, and those agree with the changes that were acknowledged.',
   words: 'the lists of voters were wrong after all faults had ended: {pending}',
   moments: ['recovery', 'end'],
   followsWrites: true,

@@ -9,6 +9,7 @@ import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from 
 import { keepsTail } from './brief-leaders.ts';
 import { type Absence, isAway } from './leaving.ts';
 import { keepReading, write } from './requests.ts';
+import { endsWithNewLeader } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
 
 /** An old leader may step down soon after its successor has begun, so the states are read so many times as often. */
@@ -41,10 +42,7 @@ export function* miss(round: Round, absence: Absence): Waiting {
   }
   yield* takeOver(round, absence);
   round.reach('leader', leader === 'same' || ((yield* changeLeader(round)) && isAway(round, absence)));
-  if (who === 'removed') {
-    yield* act(round, REMOVE, node);
-    round.reach('who', round.cluster.members.absenceOf(node) === 'removed');
-  }
+  if (who === 'removed') yield* removeWhileAway(round, node);
   const change = members === 'changed' ? changeWithQuorum(round, node) : undefined;
   round.reach('members', members === 'same');
   if (change !== undefined) round.reach('members', (yield* act(round, ...change)) && isAway(round, absence));
@@ -52,6 +50,30 @@ export function* miss(round: Round, absence: Absence): Waiting {
   // This removal leaves no quorum until the node is back, so it comes last.
   if (members === 'changed' && change === undefined)
     round.reach('members', (yield* act(round, REMOVE, round.pick(round.followers))) && isAway(round, absence));
+  if (endsWithNewLeader(round)) yield* restartLeader(round);
+}
+
+/** A leader may wait for the absent node as it drops it. The clients work meanwhile, because only then is an outage measured. */
+function* removeWhileAway(round: Round, node: Machine): Waiting {
+  const { clients, cluster, timings } = round;
+  clients.isWorking = round.hasQuorum;
+  yield* act(round, REMOVE, node);
+  const fromUs = round.nowUs;
+  const isServed = (): boolean => (clients.writes.at(-1)?.callUs ?? 0) >= fromUs;
+  yield* round.until(() => !round.hasQuorum || isServed(), timings.faultUs);
+  clients.isWorking = false;
+  round.reach('who', cluster.members.absenceOf(node) === 'removed');
+}
+
+/** The node then returns to a leader that knows nothing of its log, may have none itself, and gets no write with which to find out. */
+function* restartLeader(round: Round): Waiting {
+  const { leader, timings } = round;
+  if (leader === undefined || !round.hasQuorum) return;
+  for (const name of tidyingActions(round)) yield* act(round, name, leader);
+  yield* round.sleep(timings.writesUs(1));
+  round.kill(leader);
+  yield* round.sleep(timings.writesUs(1));
+  yield* round.awaitLeader();
 }
 
 /** Waits until the others have a leader. */

@@ -71,8 +71,13 @@ export function catchUpTest(round: Round, node: Machine, committed: number): () 
   };
 }
 
+/** A tail is left out, because one more election would often drop it before it has done harm. */
+export const endsWithNewLeader = ({ params }: Round): boolean =>
+  params.leader === 'changed' && params.traffic === 'idle' && !params.who.endsWith('tail');
+
 /** A lagging node gets no write to help it. The check after the round then says whether it needs one. */
-export const withholdsWrites = ({ params }: Round): boolean => params.proof === 'converge' && params.traffic === 'idle';
+export const withholdsWrites = (round: Round): boolean =>
+  (round.params.proof === 'converge' && round.params.traffic === 'idle') || endsWithNewLeader(round);
 
 function* catchUp(round: Round, isThere: () => boolean): Waiting<boolean> {
   const { timings } = round;

@@ -16,6 +16,8 @@ const STRATEGY = 'members';
 const NEED_QUORUM: readonly Trouble[] = ['stranded-leader', 'minority', 'absent-peer', 'election', 'late-return'];
 /** The file calls of the usual writes would be hit before those of the change. */
 const AT_FILE_CALLS: readonly Trouble[] = ['crash-points', 'late-return', 'interrupted-vote'];
+/** These leave a node with other members than its peers have. After many writes, only a snapshot can put that right. */
+const LEAVE_BEHIND: readonly Trouble[] = ['absent-peer', 'stranded-leader', 'minority'];
 
 type Leg = Pick<WalkParams, 'change' | 'fromVoters'>;
 
@@ -23,6 +25,7 @@ function fits(trouble: Trouble, { change, fromVoters }: Leg, draw: Stream): bool
   // With more voters, one wrong vote elects nobody.
   if (trouble === 'interrupted-vote') return fromVoters === 3;
   if (trouble === 'restarts') return fromVoters >= (change === 'remove' ? 4 : 3);
+  if (trouble === 'early-transfer') return change === 'add';
   return fromVoters >= 3 || !NEED_QUORUM.includes(trouble) || draw.chance(1, 4);
 }
 
@@ -117,11 +120,12 @@ export class MemberWalks {
       'late-return': hasLeader && canCut ? 2 * crashPoint.length : 0,
       'power-loss': moves.allowed(POWER_LOSS).length,
       'absent-node': Number(absences.length > 0),
+      'early-transfer': canCut && transfers.length > 0 ? 2 : 0,
       'absent-peer': Number(absences.length > 0),
       election: Number(hasLeader && canFail),
       'slow-leader': moves.allowed(DELAY).length,
       'stranded-leader': 3 * Number(canCut),
-      minority: Number(canCut),
+      minority: 2 * Number(canCut),
       restarts: 2 * Number(canHold),
       'interrupted-vote': canHold && canCut && transfers.length > 0 ? 3 * crashPoint.length : 0,
     };
@@ -135,7 +139,7 @@ export class MemberWalks {
       ...PLAIN,
       ...this.rounds.anyProof(draw),
       ...(change === 'remove' && ground.baseline.hasLeader && draw.chance(1, 3) && { who: 'leader' }),
-      ...(draw.chance(1, meets === 'absent-peer' ? 2 : 4) && burstsLeft-- > 0 && { writes: 'many' }),
+      ...(draw.chance(1, LEAVE_BEHIND.includes(meets) ? 2 : 4) && burstsLeft-- > 0 && { writes: 'many' }),
       ...(!AT_FILE_CALLS.includes(meets) && draw.chance(1, 3) && { traffic: 'usual' }),
     }));
   }

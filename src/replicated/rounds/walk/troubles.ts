@@ -5,7 +5,7 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { endsNode, keepsAway, withTrait } from '../../../system/faults/traits.ts';
 import { AFTERMATH_US } from '../../findings/circumstances.ts';
-import { endOfAction } from '../actions.ts';
+import { beginAction, endOfAction } from '../actions.ts';
 import { CUT, DELAY, KILL, POWER_LOSS } from '../levels.ts';
 import { flood, write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
@@ -30,6 +30,7 @@ export const COURSES: Readonly<Record<Trouble, Course>> = {
   'late-return': returnToElection,
   'power-loss': losePower,
   'absent-node': (round, change) => whileAway(round, change, change.node),
+  'early-transfer': transferOnReturn,
   'absent-peer': (round, change) =>
     whileAway(round, change, round.pick(round.followers.filter((each) => each !== change.node)) ?? change.node),
   election: loseLeader,
@@ -132,6 +133,22 @@ function* whileAway(round: Round, change: Change, node: Machine): Waiting<Machin
   yield* takeSteps(round, change);
   const fromUs = round.nowUs;
   yield* round.until(() => !round.hasQuorum || (clients.writes.at(-1)?.callUs ?? 0) > fromUs, timings.faultUs);
+  return node;
+}
+
+/** The leader's old connections to the node are still backing off, so the request to lead may overtake the change. */
+function* transferOnReturn(round: Round, change: Change): Waiting<Machine> {
+  const { draw, params, timings, clients } = round;
+  const { node, leader } = change;
+  const away = round.cut(node);
+  round.absent.add(node);
+  yield* change.begin();
+  yield* round.sleep(draw.int(timings.writesUs(1), timings.writesUs(1) + 2 * AWAY_US_MAX));
+  round.end(away);
+  round.absent.delete(node);
+  yield* beginAction(round, params.transfer, node, clients.isActing ? { ifBusy: 'overlap' } : {});
+  yield* awaitSuccessor(round, leader);
+  yield* change.goOn();
   return node;
 }
 

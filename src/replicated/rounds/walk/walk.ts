@@ -14,10 +14,11 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { ADD, PROMOTE, REMOVE } from '../../../system/definition/hosts.ts';
 import { VIA } from '../../faults/actions.ts';
 import { AFTERMATH_US } from '../../findings/circumstances.ts';
-import { act, beginAction, endOfAction } from '../actions.ts';
+import { act, beginAction, canAct, endOfAction } from '../actions.ts';
 import { writeAhead } from '../missing.ts';
 import { allFollow, prove } from '../proofs.ts';
 import { write } from '../requests.ts';
+import { catchUpTest } from '../returning.ts';
 import type { Round, Waiting } from '../round.ts';
 import { anyStep, type Change, firstStep, legalSteps, pickStep, type Step } from './steps.ts';
 import { COURSES } from './troubles.ts';
@@ -32,8 +33,9 @@ export function* walk(round: Round): Waiting {
 
   round.beginStep('choice');
   yield* round.awaitLeader();
-  const step = firstStep(round);
-  if (step === undefined) return;
+  const first = firstStep(round);
+  if (first === undefined) return;
+  const step = yield* orPromotion(round, first);
   // A newcomer then needs a snapshot. After any other step, the snapshot has to carry the new members.
   const writesFirst = params.writes === 'many' && step.name === ADD && params.meets !== 'absent-peer';
   if (writesFirst) yield* writeAhead(round);
@@ -52,6 +54,17 @@ export function* walk(round: Round): Waiting {
   if (!(yield* allFollow(round))) return;
   const node = cluster.members.voters.includes(suspect) ? suspect : round.pick(round.present);
   if (node !== undefined) yield* prove(round, node);
+}
+
+/** Where nodes join as learners, the next round would promote this one without a fault. So the trouble often waits for the promotion. */
+function* orPromotion(round: Round, step: Step): Waiting<Step> {
+  const { draw, params, cluster } = round;
+  const { name, node } = step;
+  if (name !== ADD || !canAct(round, PROMOTE) || (params.meets !== 'early-transfer' && draw.chance(1, 2))) return step;
+  if (!(yield* act(round, ADD, node))) return step;
+  yield* write(round, 1);
+  yield* round.until(catchUpTest(round, node, cluster.states?.committed ?? -1), round.timings.recoveryUs);
+  return cluster.members.isLearner(node) ? { name: PROMOTE, node } : (anyStep(round, step) ?? step);
 }
 
 function* reachSize(round: Round): Waiting {
