@@ -18,8 +18,7 @@ export const TROUBLES = {
   'stranded-leader': 'by a leader that is cut off before it is done',
   minority: 'by a leader that has just lost its quorum',
   restarts: 'before followers restart, one at a time',
-  'interrupted-vote':
-    'while a voter is down, which is killed in the next election and then asked by the outdated former leader',
+  'interrupted-vote': 'before a voter is killed in an election, and then asked by an outdated former leader',
 } as const;
 
 export type Trouble = keyof typeof TROUBLES;
@@ -35,6 +34,8 @@ export interface WalkParams {
   /** Any legal steps follow the first. With `overlap` they do not wait for the end of the one before. */
   readonly steps: number;
   readonly ifBusy: 'wait' | 'overlap';
+  /** With `interrupted-vote`, the voter is killed before this sync. */
+  readonly nth?: number;
 }
 
 export const isOfWalk = ({ change = 'none' }: FaultPlan['params']): boolean => change !== 'none';

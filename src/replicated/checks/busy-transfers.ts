@@ -16,13 +16,13 @@ import type { Failure } from './check.ts';
 import type { CheckedCluster, ClusterCheck, Monitor } from './context.ts';
 import { hintOf } from './switches.ts';
 
-/** It costs several elections, so most runs leave it out. */
+/** It costs several elections, so most runs make it only with two voters. The successor then needs the old leader's own vote. */
 const RUNS_ONE_IN = 3;
 const MISSES = 3;
 /** So many transfers in a row that take effect end the check. */
 const HITS = 3;
-/** An action that only lets the leader step down would seldom pass so many. */
-const HITS_AT_REST = 8;
+/** An action that only lets the leader step down would hardly elect so many random followers in a row. */
+const HITS_AT_REST = 12;
 /** Each client sends so many further writes after the answer, which may come before the transfer is done. */
 const LATE_WRITES = 3;
 
@@ -37,13 +37,12 @@ export const BUSY_TRANSFERS: ClusterCheck = {
     'A transfer that always takes effect in an idle cluster does not keep electing another node while clients write.',
   failures: [FAILS_UNDER_WRITES],
   monitor(run, cluster) {
-    const { plan, world } = run.engine;
+    const { world } = run.engine;
     const { clients } = cluster;
     const tries = ActionTries.of(run, cluster);
     if (!tries?.transfers.length || !clients?.workload.burstMax) return undefined;
     checksIn(world).leftOut('recovery', FAILS_UNDER_WRITES.site, 'no run had an occasion');
-    const isChosen = stream(plan.seed, FAILS_UNDER_WRITES.site).chance(1, RUNS_ONE_IN);
-    return isChosen ? new BusyTransfers(run, cluster, tries, clients) : undefined;
+    return new BusyTransfers(run, cluster, tries, clients);
   },
 };
 
@@ -74,6 +73,8 @@ class BusyTransfers implements Monitor {
     const { operator, transfers } = this.tries;
     const name = operator.calls.findLast((each) => transfers.includes(each.name) && each.hasSucceeded)?.name;
     if (name === undefined || this.isDone || !this.tries.isPossible || this.successors.length === 0) return;
+    const isChosen = stream(engine.plan.seed, FAILS_UNDER_WRITES.site).chance(1, RUNS_ONE_IN);
+    if (!isChosen && this.cluster.members.voters.length > 2) return;
     this.isDone = true;
     leaveNote(engine.world, 'phase', `repeats the action ${name} while all clients write`);
     const fromUs = engine.world.nowUs;
@@ -81,16 +82,20 @@ class BusyTransfers implements Monitor {
     this.cluster.demands.rest();
   }
 
-  /** The followers that have led before, because a node that never has may be one that must not. */
-  private get successors(): Machine[] {
+  private get followers(): Machine[] {
     const { members, states } = this.cluster;
     if (members.electorates.length > 1) return [];
-    return members.voters.filter(({ id }) => id !== states?.leader && this.winners.includes(id));
+    return members.voters.filter((node) => node.id !== states?.leader && !members.isPassive(node));
+  }
+
+  /** A node that has never led may be one that must not. */
+  private get successors(): Machine[] {
+    return this.followers.filter(({ id }) => this.winners.includes(id));
   }
 
   private keepsMissing(name: string, isHit: () => boolean): boolean {
     for (let [hits, misses] = [0, 0]; misses < MISSES;) {
-      const outcome = this.transfer(name, true, isHit);
+      const outcome = this.transfer(name, this.successors[0], true, isHit);
       if (outcome === 'void') return false;
       checksIn(this.run.engine.world).compared('recovery', FAILS_UNDER_WRITES.site, { operation: name });
       [hits, misses] = outcome === 'hit' ? [hits + 1, misses] : [0, misses + 1];
@@ -100,17 +105,21 @@ class BusyTransfers implements Monitor {
   }
 
   private worksAtRest(name: string, isHit: () => boolean): boolean {
-    for (let hits = 0; hits < HITS_AT_REST; hits++) if (this.transfer(name, false, isHit) !== 'hit') return false;
+    const draw = stream(this.run.engine.plan.seed, 'transfers at rest');
+    for (let hits = 0; hits < HITS_AT_REST; hits++) {
+      const [node] = draw.shuffle(this.followers);
+      if (this.transfer(name, node, false, isHit) !== 'hit') return false;
+    }
     return true;
   }
 
   /** Leaves all members with the same log. */
-  private transfer(name: string, isBusy: boolean, isHit: () => boolean): Outcome {
+  private transfer(name: string, node: Machine | undefined, isBusy: boolean, isHit: () => boolean): Outcome {
     const { engine } = this.run;
     const { demands, states } = this.cluster;
     const isOpen = (): boolean => engine.running && !isHit();
     demands.rest();
-    const [leader, node] = [engine.world.machines[states?.leader ?? -1], this.successors[0]];
+    const leader = engine.world.machines[states?.leader ?? -1];
     if (leader === undefined || node === undefined || !isOpen()) return 'void';
     const elections = this.winners.length;
     const stopWrites = isBusy ? this.beginWrites(leader, isHit) : undefined;

@@ -19,6 +19,12 @@ const AT_FILE_CALLS: readonly Trouble[] = ['crash-points', 'late-return', 'inter
 /** These leave a node with other members than its peers have. After many writes, only a snapshot can put that right. */
 const LEAVE_BEHIND: readonly Trouble[] = ['absent-peer', 'stranded-leader', 'minority'];
 
+/** A term and a vote may be up to three records, each with two syncs. Either list has a moment between any two of them. */
+const SYNCS_OF_VOTE = [
+  [2, 4, 6],
+  [3, 5],
+];
+
 type Leg = Pick<WalkParams, 'change' | 'fromVoters'>;
 
 function fits(trouble: Trouble, { change, fromVoters }: Leg, draw: Stream): boolean {
@@ -93,14 +99,21 @@ export class MemberWalks {
 
   /** The troubles are dealt like cards, so that one plan has most of them. */
   private withTroubles(legs: readonly Leg[], draw: Stream): WalkParams[] {
-    const deck = legs.flatMap(() => draw.shuffle(this.troubles));
+    let deck = legs.flatMap(() => draw.shuffle(this.troubles));
+    // Restarts also test what a removed node does, if the path has a removal for that.
+    const removals = legs.filter(({ change, fromVoters }) => change === 'remove' && fromVoters >= 4);
+    const mayRestart = (leg: Leg): boolean => removals.length === 0 || removals.includes(leg);
     const deal = (leg: Leg): WalkParams[] => {
-      const at = deck.findIndex((each) => fits(each, leg, draw));
+      const at = deck.findIndex((each) => fits(each, leg, draw) && (each !== 'restarts' || mayRestart(leg)));
       const meets = itemAt(deck.splice(at, 1), 0);
-      // It needs a new leader, and leaves the change of this leg to the next card.
-      if (meets === 'interrupted-vote')
-        return [{ ...leg, change: 'transfer', meets, steps: 1, ifBusy: 'wait' }, ...deal(leg)];
-      if (meets === 'restarts') return [{ ...leg, meets, steps: 1, ifBusy: 'wait' }];
+      const single = { ...leg, meets, steps: 1, ifBusy: 'wait' } as const;
+      // It gets rounds of its own, once in a plan, and leaves the change of this leg to the next card.
+      if (meets === 'interrupted-vote') {
+        deck = deck.filter((each) => each !== meets);
+        const votes = draw.pick(SYNCS_OF_VOTE).map((nth) => ({ ...single, change: 'transfer' as const, nth }));
+        return [...votes, ...deal(leg)];
+      }
+      if (meets === 'restarts') return [single];
       const isHasty = meets === 'slow-leader' || meets === 'minority';
       const steps = isHasty || draw.chance(1, 3) ? draw.pick([2, 2, draw.int(2, STEPS_MAX)]) : 1;
       return [{ ...leg, meets, steps, ifBusy: steps > 1 && (isHasty || draw.chance(1, 2)) ? 'overlap' : 'wait' }];

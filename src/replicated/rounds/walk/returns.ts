@@ -8,7 +8,7 @@ import { MOMENTS } from '../../../system/definition/roles.ts';
 import { CRASH } from '../../../system/faults/call-kinds.ts';
 import { DEPOSALS } from '../../checks/restarted-followers.ts';
 import { hasData } from '../../clients/wire.ts';
-import { outsiders } from '../actions.ts';
+import { act, outsiders } from '../actions.ts';
 import { KILL, PAUSE } from '../levels.ts';
 import { allFollow } from '../proofs.ts';
 import { readKeys, write } from '../requests.ts';
@@ -21,8 +21,6 @@ const HASTE = 8;
 const READING_US: Us = 500 * MS;
 /** After so long, the usual back-off of a leader exceeds an election timeout. */
 const [DOWN_US_MIN, DOWN_US_MAX] = [5 * SECOND, 8 * SECOND];
-/** A term and a vote may be up to three records, each with two syncs. */
-const SYNCS_OF_VOTE = 6;
 
 function stop(round: Round, node: Machine): string {
   round.absent.add(node);
@@ -93,17 +91,21 @@ function* deposesLeader(round: Round, node: Machine, downUs: Us): Waiting<boolea
 }
 
 /**
- * A voter is down during the step, so its last vote stays the one for the former leader. That leader then misses some
- * writes. The voter is killed between the syncs of the next election, and the former leader is the first to ask it afterwards.
+ * After the steps, a voter is down during a transfer, so its last vote stays the one for the former leader. That leader then
+ * misses some writes. The voter is killed before its `nth` sync in the next election, and the former leader asks it first.
  */
 export function* interruptVote(round: Round, change: Change): Waiting<Machine> {
-  const { draw, timings, clients } = round;
-  const former = change.leader;
-  const voter = round.pick(round.followers.filter((each) => each !== change.node));
-  if (voter === undefined) return yield* takeSteps(round, change);
+  const { draw, params, timings, clients } = round;
   hasten(round, HASTE);
-  const stopped = stop(round, voter);
   yield* takeSteps(round, change);
+  const former = (yield* allFollow(round)) ? round.leader : undefined;
+  const [voter, successor] = draw.shuffle(round.followers);
+  if (former === undefined || voter === undefined || successor === undefined) {
+    hasten(round, 1);
+    return change.node;
+  }
+  const stopped = stop(round, voter);
+  yield* act(round, params.transfer, successor);
   yield* round.until(() => (round.leader ?? former) !== former, timings.electionUs);
   bringBack(round, voter, stopped);
   yield* awaitStart(round, voter);
@@ -114,7 +116,7 @@ export function* interruptVote(round: Round, change: Change): Waiting<Machine> {
     yield* write(round, 2);
     round.cut(leader);
     round.absent.add(leader);
-    const crash = round.inject(CRASH, [voter], { call: 'fsync', nth: draw.int(2, SYNCS_OF_VOTE) }, 0);
+    const crash = round.inject(CRASH, [voter], { call: 'fsync', nth: params.nth }, 0);
     if (yield* round.until(() => round.hasHit(crash), timings.electionUs))
       yield* awaitStart(round, voter, voter.isUp ? voter.startedUs : round.nowUs);
     round.end(crash);
