@@ -96,6 +96,17 @@ function lastGrowth(scene: Scene, host: number, atUs: number): EventOf<'state'> 
   return op === undefined ? undefined : states[states.findLastIndex((state) => state.op !== op) + 1];
 }
 
+/**
+ * A node may catch up and win between two polls. So only a state from after the former leader's term shows where its log ended.
+ * That may be its first state as the leader, with one new entry at most, unless the former leader has committed just that entry.
+ */
+function stillEndedAt(scene: Scene, election: Election, op: number, former: EventOf<'state'>): boolean {
+  const before = scene.stateOf(election.host, wonUs(scene, election) - 1);
+  if ((before?.term ?? 0) > (former.term ?? Infinity)) return true;
+  const end = scene.stateOf(election.host, election.atUs)?.op;
+  return end === op || (end === op + 1 && end !== former.commit);
+}
+
 /** A winner whose log has not grown since a term before that of the former leader cannot have what that leader has committed. */
 function olderLog(scene: Scene, election: Election): Flaw | undefined {
   const atUs = wonUs(scene, election) - 1;
@@ -109,6 +120,7 @@ function olderLog(scene: Scene, election: Election): Flaw | undefined {
   const firstOp = scene.stateOf(former.host, former.atUs)?.op ?? 0;
   const committed = led?.commit ?? 0;
   if (committed <= (own?.commit ?? Infinity) || committed < firstOp) return undefined;
+  if (led === undefined || since.op === undefined || !stillEndedAt(scene, election, since.op, led)) return undefined;
   const [winner, before] = [scene.names(election.host), scene.names(former.host)];
   return {
     fact: `${winner} won with a log that had ended at ${since.op} since ${termText(since)}, and ${before} had committed ${committed} in ${termText(former.event)}.`,

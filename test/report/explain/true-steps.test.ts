@@ -312,3 +312,20 @@ it('a winner that lacks several values is told by the one of the symptom', () =>
   expect(explained(...LOST, rows)).toContain('without v101');
   expect(explained(...LOST, [...rows, writes(1_002, N2, 'v101')])).toContain('without v102');
 });
+
+it.each([
+  ['has caught up since its last poll', [], 40, false],
+  ['has got only the last committed entry since', [], 10, false],
+  ['was still seen with that log in a later term', [state(1_900, N2, 'candidate', 3, 5, { op: 9 })], 40, true],
+  ['leads with that log', [], 9, true],
+])('a log is called old only if the states show that: a winner that %s', (_, seen, op, isOld) => {
+  const text = explained('INV-NO-EXCEPTION', 'panic', { on: 'n2', error: 'conflict' }, [
+    state(100, N2, 'follower', 1, 5, { op: 9 }),
+    ...leads(900, N1, 2, { op: 9 }),
+    state(950, N1, 'leader', 2, 10, { op: 10 }),
+    ...seen,
+    ...leads(2_000, N2, 3, { op }),
+    [3_000, N2, { type: 'exit' }],
+  ]);
+  expect(text.includes('won with a log that had ended at 9')).toBe(isOld);
+});
