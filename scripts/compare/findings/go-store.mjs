@@ -66,20 +66,24 @@ async function fullFollower(folder, pipeline) {
   return [false, `the follower has caught up after each of ${ROUNDS} full disks`];
 }
 
-/** Each node has its own /etc/hosts, in which a peer is a proxy. `deliver` decides when bytes reach a node. */
+/** Each node has its own /etc/hosts, in which a peer is a proxy. `deliver` decides when the bytes of a stream reach its node. */
 function startBehindProxies(folder, flags, deliver) {
-  const forward = (source, sink, node) => {
-    source.on('data', (bytes) => deliver(node, () => sink.write(bytes)));
-    source.on('error', () => {}).on('close', () => deliver(node, () => sink.end()));
+  const forward = (source, sink, from, to) => {
+    const stream = { from, to, hasSnapshot: false };
+    source.on('data', (bytes) => {
+      stream.hasSnapshot ||= bytes.includes('SnapshotVersion');
+      deliver(stream, () => sink.write(bytes));
+    });
+    source.on('error', () => {}).on('close', () => deliver(stream, () => sink.end()));
   };
-  const proxies = [];
+  const [proxies, nodes] = [[], []];
   for (const from of HOSTS.keys()) {
     const lines = HOSTS.map((host, to) => {
       if (to === from) return `${host} n${to}\n`;
       const proxy = createServer((caller) => {
         const callee = connect(7000, host);
-        forward(caller, callee, to);
-        forward(callee, caller, from);
+        forward(caller, callee, from, to);
+        forward(callee, caller, to, from);
       });
       proxies.push(proxy.listen(7000, `${host}${from}`).unref());
       return `${host}${from} n${to}\n`;
@@ -88,19 +92,21 @@ function startBehindProxies(folder, flags, deliver) {
     mkdirSync(cwd);
     writeFileSync(`${cwd}/hosts`, lines.join(''));
     const store = [`${bin}/store`, `-name=n${from}`, '-peers=n0,n1,n2', `-raft=${JSON.stringify(SETTINGS)}`, ...flags];
-    start(['unshare', '-m', 'sh', '-c', 'mount --bind hosts /etc/hosts && exec "$@"', 'sh', ...store], { cwd });
+    const withHosts = ['unshare', '-m', 'sh', '-c', 'mount --bind hosts /etc/hosts && exec "$@"', 'sh'];
+    nodes.push(start([...withHosts, ...store], { cwd }));
   }
-  return proxies;
+  return { proxies, nodes };
 }
+
+const put = async (node, value) => (await ask([{ node: HOSTS[node], op: 'put', key: 'k', value }]))[0] === null;
 
 /** All that the peers send to the leader comes late, but complete and in order. Meanwhile the leader hands over. */
 async function lateAnswers(folder, reads) {
   let slowed = -1;
-  const deliver = (node, send) => (node === slowed ? setTimeout(send, DELAY_MS) : send());
-  const proxies = startBehindProxies(folder, [`-reads=${reads}`, '-pipeline=2'], deliver);
+  const deliver = ({ to }, send) => (to === slowed ? setTimeout(send, DELAY_MS) : send());
+  const { proxies } = startBehindProxies(folder, [`-reads=${reads}`, '-pipeline=2'], deliver);
   const old = await leaderOf();
   const next = (old + 1) % HOSTS.length;
-  const put = async (node, value) => (await ask([{ node: HOSTS[node], op: 'put', key: 'k', value }]))[0] === null;
   const get = async (node) => (await ask([{ node: HOSTS[node], op: 'get', key: 'k' }]))[0];
   await until('the first value', async () => (await put(old, 'old')) && (await get(old)) === 'old');
   await converges();
@@ -118,12 +124,47 @@ async function lateAnswers(folder, reads) {
   ];
 }
 
+/** A follower hears its leader no more, and needs a snapshot. The leader dies, and one snapshot may still arrive. */
+async function lateSnapshot(folder, arrives) {
+  let isCut = () => false;
+  const held = [];
+  const deliver = (stream, send) => (isCut(stream) ? held.push({ stream, send }) : send());
+  const flags = [`-raft=${JSON.stringify({ ...SETTINGS, TrailingLogs: 2 })}`];
+  const { proxies, nodes } = startBehindProxies(folder, flags, deliver);
+  const old = await leaderOf();
+  const [behind, other] = [1, 2].map((step) => (old + step) % HOSTS.length);
+  await until('the first value', () => put(old, 'first'));
+  await converges();
+  isCut = ({ from, to }) => from === old && to === behind;
+  for (let count = 0; count < 10; count++) await put(old, `${count}`);
+  await ask([{ node: HOSTS[old], op: 'action', name: 'snapshot' }]);
+  await until('a value after the snapshot', () => put(old, 'newer'));
+  await until('a snapshot', () => held.some(({ stream }) => stream.hasSnapshot));
+  await until('a candidate', async () => (await states())[behind].role === 'candidate');
+  await nodes[old].stop('SIGKILL');
+  const late = held.find(({ stream }) => stream.hasSnapshot).stream;
+  if (arrives) for (const { stream, send } of held) if (stream === late) send();
+  let serves = false;
+  for (const endMs = Date.now() + CATCH_UP_MS; !serves && Date.now() < endMs; await sleep(1_000))
+    serves = await put(other, 'last');
+  for (const proxy of proxies) proxy.close();
+  if (serves) return [false, 'the two other nodes have elected a leader, which has acknowledged a put'];
+  const sinceSnapshot = nodes[behind].log.split('Installed remote snapshot')[1] ?? '';
+  const refusals = sinceSnapshot.split('rejecting pre-vote request since we have a leader').length - 1;
+  return [
+    refusals > 0,
+    `no put succeeds for 30 s, and since its snapshot the candidate has refused ${refusals} pre-votes`,
+  ];
+}
+
 await runCases(
   {
     pipeline: (folder) => fullFollower(folder, 2),
     'pipeline-control': (folder) => fullFollower(folder, 1),
     'stale-read': (folder) => lateAnswers(folder, 'verified'),
     'stale-read-control': (folder) => lateAnswers(folder, 'logged'),
+    'stuck-candidate': (folder) => lateSnapshot(folder, true),
+    'stuck-candidate-control': (folder) => lateSnapshot(folder, false),
   },
   names,
 );
