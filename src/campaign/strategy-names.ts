@@ -12,6 +12,7 @@ export const OF_CLUSTERS = [
   'timeouts',
   'sleep',
   'messages',
+  'excess',
   'requests',
   'rare-steps',
   'replacement',

@@ -95,32 +95,44 @@ export const hitsMessages = ({ kind, params }: FaultPlan): boolean =>
 export const SLEPT_EVENTS = {
   election: 'a change of leader',
   snapshot: 'enough writes for a snapshot',
+  'catch-up': 'an absence of their node, and its catch-up',
   members: 'a change of members',
   'next-term': 'the start of its next term',
 } as const;
 
 export type SleptEvent = keyof typeof SLEPT_EVENTS;
 
-/** The only levels of such a round, beside the plain ones. */
-const LEVELS_OF_SLEEPS: Partial<Choices> = { who: ['leader'], traffic: ['usual'] };
+/** What a round can have far more of than the others. It then has no other levels but `who: leader`. */
+export const EXCESSES = {
+  resets: 'has its connections reset again and again',
+  minutes: 'is stopped for minutes',
+  megabytes: 'misses megabytes of writes',
+} as const;
+
+export type Excess = keyof typeof EXCESSES;
+
+/** The only levels of a round with sleeping threads, beside the plain ones. */
+const LEVELS_OF_SLEEPS: Partial<Choices> = { who: ['leader'], traffic: ['usual'], restart: ['yes'] };
+const LEVELS_OF_EXCESS: Partial<Choices> = { who: ['leader'] };
 /** The same for a round of the walk through memberships. */
 const LEVELS_OF_WALK: Partial<Choices> = {
   ...LEVELS_OF_SLEEPS,
   writes: ['many'],
-  restart: ['yes'],
   proof: ['lead', 'quorum'],
 };
 
 export function roundMistake(params: FaultPlan['params']): string | null {
-  const sleeps = params['sleepsThrough'] !== 'nothing';
-  if (sleeps && isOfWalk(params)) return 'sleepsThrough cannot be combined with change; use two rounds';
-  if (!sleeps && !isOfWalk(params)) return null;
-  const allowed = sleeps ? LEVELS_OF_SLEEPS : LEVELS_OF_WALK;
+  const [sort, second] = [
+    ...(params['sleepsThrough'] === 'nothing' ? [] : [{ key: 'sleepsThrough', allowed: LEVELS_OF_SLEEPS }]),
+    ...(isOfWalk(params) ? [{ key: 'change', allowed: LEVELS_OF_WALK }] : []),
+    ...(params['excess'] === 'none' ? [] : [{ key: 'excess', allowed: LEVELS_OF_EXCESS }]),
+  ];
+  if (sort === undefined) return null;
+  if (second !== undefined) return `${sort.key} cannot be combined with ${second.key}; use two rounds`;
   const other = DIMENSIONS.find(
-    (name) => ![PLAIN[name], ...(allowed[name] ?? [])].some((each) => each === params[name]),
+    (name) => ![PLAIN[name], ...(sort.allowed[name] ?? [])].some((each) => each === params[name]),
   );
-  if (other === undefined) return null;
-  return `${sleeps ? 'sleepsThrough' : 'change'} cannot be combined with ${other}: ${params[other]}; use two rounds`;
+  return other === undefined ? null : `${sort.key} cannot be combined with ${other}: ${params[other]}; use two rounds`;
 }
 
 /** The round in one sentence, without its plain levels. */
@@ -129,6 +141,8 @@ export function storyOf(params: FaultPlan['params']): string {
     names.map((name) => Reflect.get(WORDS[name], params[name] ?? PLAIN[name])).filter(Boolean);
   const event = Reflect.get(SLEPT_EVENTS, params['sleepsThrough'] ?? '');
   if (event !== undefined) return `threads of ${words('who')} are to sleep through ${event}`;
+  const excess = Reflect.get(EXCESSES, params['excess'] ?? '');
+  if (excess !== undefined) return `${words('who')} ${excess}`;
   if (isOfWalk(params)) {
     const proofs = words('restart', 'proof').join(' and ');
     const course = [changeStory(params, words('who').join()), ...words('writes').map((each) => `with ${each}`)];

@@ -16,6 +16,7 @@ export const SHOWN_STRATEGIES = [
   'portfolio',
   'rounds',
   'messages',
+  'excess',
   'rare-steps',
   'sleep',
   'members',

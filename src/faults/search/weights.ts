@@ -50,6 +50,8 @@ export const OF_OTHERS = {
 
 /** One try of all rare steps takes hundreds of runs, so a short search leaves its runs to the other sources. Those of earlier campaigns count. */
 export const RARE_AFTER_RUNS = 40;
+/** One in so many runs of the source `round` has the rounds with an excess, which together cost about four other runs. */
+export const EXCESS_ONE_IN = 32;
 /** With `--strategy rare-steps` the seeds only learn the steps. */
 export const OF_RARE_STEPS: Share = { weight: 8 * SEED_WEIGHT, from: 2, every: 1 };
 

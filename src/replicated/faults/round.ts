@@ -10,6 +10,7 @@ import { REACTIONS } from '../../plan/rare-steps.ts';
 import {
   type Choices,
   DIMENSIONS,
+  EXCESSES,
   keysOf,
   levelsOf,
   PLAIN,
@@ -169,6 +170,7 @@ export const ROUND_KIND: FaultKind = clusterKind({
     ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
     ...['awayFault', 'actionName', 'transfer', 'step'].map((name): ParamSpec => ({ kind: 'text', name, default: '' })),
     choice('sleepsThrough', ['nothing', ...Object.keys(SLEPT_EVENTS)], 'nothing'),
+    choice('excess', ['none', ...Object.keys(EXCESSES)], 'none'),
     number('nth', 1, 1e9, 1),
     choice('reaction', ['none', ...Object.keys(REACTIONS)], 'none'),
     choice('survey', ['no', 'yes'], 'no'),

@@ -19,7 +19,8 @@
  * These rules always hold:
  *   - A round gives no verdict. When a wait ends in vain, the round goes on or ends. The usual checks find the failure,
  *     among them the demand for a recovery after the round (src/replicated/run/quiet-stretches.ts).
- *   - It injects only kinds of faults that the config allows, for at most `faultMsMax`, and ends them when it is over.
+ *   - It injects only kinds of faults that the config allows, and ends them when it is over. Only the absence of
+ *     minutes (excess.ts) outlasts `faultMsMax`.
  *   - A level is reported only if it has taken effect (`reach`), so the search does not count a mere attempt.
  *   - Each step has its own random numbers, so that shrinking one level leaves the choices of the other steps alone.
  *
@@ -32,6 +33,7 @@ import { awaitedPlace } from '../../plan/rare-steps.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { PROMOTE } from '../../system/definition/hosts.ts';
 import { act, admit, outsiders } from './actions.ts';
+import { exceed } from './excess.ts';
 import { deliverHeld, disturbMessages, holdUntilReturn } from './late-messages.ts';
 import { chooseNode, leave } from './leaving.ts';
 import { miss, stopsQuorum, writeBeforeLeaving } from './missing.ts';
@@ -71,6 +73,7 @@ function* takeSteps(round: Round): Waiting {
   yield* round.awaitLeader();
   const node = yield* chooseNode(round);
   if (round.params.sleepsThrough !== 'nothing') return yield* sleepThrough(round, node, round.params.sleepsThrough);
+  if (round.params.excess !== 'none') return yield* exceed(round, node, round.params.excess);
 
   round.beginStep('leaving');
   if (stopsQuorum(round, node)) yield* writeBeforeLeaving(round);

@@ -4,7 +4,7 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import { BROKEN_CONNECTION, FORGOTTEN_CONNECTIONS, LATE_MESSAGES, messageFaultsOf } from '../../plan/message-points.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
-import type { Resolved } from '../../system/definition/defaults.ts';
+import type { Resolved, ResolvedWorkload } from '../../system/definition/defaults.ts';
 import {
   ACTION,
   ADD,
@@ -41,6 +41,19 @@ export const kindsOfWay = (kinds: readonly string[], own: readonly FaultKind[], 
 
 export const actionsOf = (definition: Resolved): string[] =>
   actionFaultsOf({ ...definition, strikes: [] }).map((kind) => kind.slice(ACTION.length));
+
+/** This exceeds the usual limits of a message, such as the 4 MiB of gRPC. Less than the least is no backlog. */
+const BACKLOG_BYTES = { wanted: 5_000_000, least: 1_500_000 };
+/** A small `burstMax` says that writes are dear. */
+const BACKLOG_BURSTS_MAX = 20;
+const BACKLOG_WRITES_MAX = 1_600;
+
+/** How many of the largest values make a backlog of megabytes, or 0 if that takes too many. */
+export function backlogWrites({ valueBytesMax, burstMax }: ResolvedWorkload): number {
+  const wanted = Math.ceil(BACKLOG_BYTES.wanted / valueBytesMax);
+  const count = Math.min(wanted, BACKLOG_BURSTS_MAX * burstMax, BACKLOG_WRITES_MAX);
+  return count * valueBytesMax >= BACKLOG_BYTES.least ? count : 0;
+}
 
 /** A level that is not named is always possible. */
 type Conditions = { readonly [Name in Dimension]?: Partial<Record<Levels[Name], boolean>> };

@@ -46,11 +46,12 @@ function serverFor(round: Round, client: Client, wanted = round.leader): Machine
 
 /** Returns at the last answer, and says whether all were acknowledged in time. */
 export function* write(round: Round, count: number, via?: Machine, forUs?: Us): Waiting<boolean> {
-  const { pace, script } = round.clients;
+  const { pace, script, values } = round.clients;
   const { timings } = round;
   if (count === 0 || (via === undefined && !round.hasQuorum)) return count === 0;
   const isBurst = count > WRITES_OF_ONE;
-  const fills = isBurst && round.definition.workload!.fill === true;
+  // The adapter chooses the values of `fill` itself.
+  const fills = isBurst && round.definition.workload!.fill === true && !values.enlargesNew;
   let isWanted = true;
   pace.calm();
   pace.burst(count);

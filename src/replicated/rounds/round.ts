@@ -6,7 +6,7 @@ import { SWEEP } from '../../plan/crash-points.ts';
 import type { WalkParams } from '../../plan/member-walk.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Reaction } from '../../plan/rare-steps.ts';
-import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
+import { type Dimension, type Excess, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
 import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
@@ -29,6 +29,7 @@ export interface RoundParams extends Levels, WalkParams {
   readonly transfer: string;
   /** With an event, the node stays, and only some of its threads miss that event. */
   readonly sleepsThrough: SleptEvent | 'nothing';
+  readonly excess: Excess | 'none';
   /** With a reaction, the round waits for the `nth` pass of this function or site. */
   readonly step: string;
   readonly nth: number;
@@ -144,6 +145,11 @@ export class Round {
 
   /** Returns the fault's label, also if it has found nothing to hit. */
   inject(kind: string, nodes: readonly Machine[], params: FaultPlan['params'], forUs: Us = Infinity): string {
+    return this.injectBeyondLimit(kind, nodes, params, Math.min(forUs, this.timings.faultUs));
+  }
+
+  /** The same for a fault that may outlast `faultMsMax`. */
+  injectBeyondLimit(kind: string, nodes: readonly Machine[], params: FaultPlan['params'], durationUs: Us): string {
     const { nemesis } = this.engine;
     const label = innerLabel(this.label, this.labels.length + 1);
     this.labels.push(label);
@@ -155,7 +161,7 @@ export class Round {
       round: this.label,
       trigger: { kind: 'at', atUs: this.nowUs - nemesis.originUs },
       target: { kind: 'hosts', hosts: nodes.map(({ id }) => id) },
-      durationUs: Math.min(forUs, this.timings.faultUs),
+      durationUs,
       params,
     });
     this.engine.disturbedUs = this.nowUs;

@@ -10,8 +10,11 @@ import { MS, type Us } from '../../sim/time.ts';
 import { hasData } from '../clients/wire.ts';
 import { act, beginAction, canAct, targetOf, tidyingActions } from './actions.ts';
 import { keepAway } from './leaving.ts';
+import { RESET } from './levels.ts';
 import { changeWithQuorum } from './missing.ts';
+import { prove } from './proofs.ts';
 import { readKeys, write } from './requests.ts';
+import { catchUpTest } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
 
 /** The event begins after a fixed time, whoever sleeps by then. So dropping one sleeper does not move it for the others. */
@@ -23,6 +26,7 @@ const NEWS_US: Us = 500 * MS;
 const EVENTS: Readonly<Record<SleptEvent, (round: Round, node: Machine) => Waiting>> = {
   election: changeLeader,
   snapshot: takeSnapshot,
+  'catch-up': fallBehind,
   members: changeMembers,
   'next-term': beginNextTerm,
 };
@@ -47,7 +51,7 @@ export function* sleepThrough(round: Round, node: Machine, event: SleptEvent): W
 
   round.end(...sleepers.map(({ label }) => label));
   yield* round.sleep(2 * NAP_US + round.timings.writesUs(1));
-  yield* readKeys(round, node);
+  yield* params.restart === 'yes' ? prove(round, node) : readKeys(round, node);
 }
 
 /** Without their leader, the others may need the vote of a sleeping follower. So the leader hands over if it can. */
@@ -101,6 +105,24 @@ function* takeSnapshot(round: Round, node: Machine): Waiting {
     for (const each of new Set([round.leader, node])) yield* beginAction(round, name, each);
   // The action may wait for the sleeper.
   yield* round.sleep(NEWS_US);
+}
+
+/** The node gets a snapshot from a peer, which outdates what its thread was about to do. */
+function* fallBehind(round: Round, node: Machine): Waiting {
+  const { timings } = round;
+  // Only many writes get a thread to the places of the node's own snapshots.
+  if (round.draw.chance(1, 2)) yield* takeSnapshot(round, node);
+  const away = keepAway(round, node);
+  round.absent.add(node);
+  yield* round.awaitLeader();
+  yield* takeSnapshot(round, round.leader ?? round.pick(round.present) ?? node);
+  const isThere = catchUpTest(round, node, round.cluster.states?.committed ?? -1);
+  round.end(away);
+  round.absent.clear();
+  // An open connection would deliver the missed writes one by one.
+  round.end(round.inject(RESET, [node], { connections: 'all' }, 0));
+  // The catch-up may need the sleeping thread.
+  yield* round.until(isThere, Math.min(timings.recoveryUs, Math.ceil(timings.faultUs / 4)));
 }
 
 function* changeMembers(round: Round, node: Machine): Waiting {

@@ -3,13 +3,14 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { EVERYBODY } from '../../faults/script.ts';
 import { Targets } from '../../faults/search/targets.ts';
-import { OF_CLUSTERS } from '../../faults/search/weights.ts';
+import { EXCESS_ONE_IN, OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { triedMessagesOf } from '../../plan/message-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import {
   type Choices,
   DIMENSIONS,
   type Dimension,
+  type Excess,
   hitsMessages,
   type Levels,
   PLAIN,
@@ -17,6 +18,7 @@ import {
   roundsIn,
 } from '../../plan/rounds.ts';
 import { countsAsTried } from '../../plan/tried.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -25,7 +27,7 @@ import { allowedBy } from '../../system/faults/traits.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
 import { CLUSTER_KINDS } from '../faults/table.ts';
-import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
+import { actionsOf, backlogWrites, KILL, kindsOfWay, possibleLevels, RESET } from '../rounds/levels.ts';
 import { isSmall } from '../run/small-clusters.ts';
 import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
@@ -63,6 +65,10 @@ const IN_REPAIRS: Partial<Choices> = {
 export const ROUNDS = 2 * REPAIRS.length;
 /** A round with its check takes about so long. */
 const ROUND_US: Us = 8 * SECOND;
+
+const OF_EXCESS = 'excess';
+/** The table counts the runs of the source under this key, so that short campaigns in a row get to an excess too. */
+const ALL_RUNS = 'runs';
 
 const OF_MESSAGES = 'messages';
 /** A restart or a new leader would cure what a lost message has done, before the check after the round sees it. */
@@ -147,6 +153,28 @@ export class RoundPlans {
       return this.strategy(rounds).plan(blank, turn);
     };
     return { name: OF_MESSAGES, share: 0, isLong: true, plan };
+  }
+
+  /** It has one round for each excess that the config allows. Undefined if there is none. */
+  excessStrategy(): Strategy | undefined {
+    const { moves, ground, absences } = this.repertoire;
+    const { workload } = ground.definition;
+    if (!this.haveSpareVoter || workload === undefined) return undefined;
+    const first: Excess[] = [];
+    // Only programs have connections.
+    if (moves.kinds.includes(RESET) && ground.baseline.exposed !== undefined) first.push('resets');
+    if (moves.kinds.includes(KILL)) first.push('minutes');
+    // Each later check would have to read the backlog again.
+    const last: Excess[] = backlogWrites(workload) > 0 && absences.length > 0 ? ['megabytes'] : [];
+    if (first.length + last.length === 0) return undefined;
+    const plan: Strategy['plan'] = (blank, turn) => {
+      const excesses = [...stream(blank.seed, OF_EXCESS).shuffle(first), ...last];
+      const plain = this.strategy(excesses.map(() => PLAIN)).plan(blank, turn);
+      const faults = plain.faults.map((fault, at) => ({ ...fault, params: { excess: itemAt(excesses, at) } }));
+      const sizes = last.length > 0 && { valueBytes: workload.valueBytesMax };
+      return { ...plain, faults, settings: { ...plain.settings, ...sizes } };
+    };
+    return { name: OF_EXCESS, share: 0, isLong: true, plan };
   }
 
   choose(array: CoveringArray, draw: Stream, targets: Targets, count = ROUNDS): Levels[] {
@@ -267,6 +295,11 @@ export class RoundRuns implements Deriver {
 
   derive(name: string, drawOf: (label: string) => Stream, targets: Targets): RunPlan {
     const draw = drawOf(this.kind);
+    const { count, index } = targets.shard;
+    const earlier = targets.get('levels', ALL_RUNS).reach(1).try().tries - 1;
+    // The shards take turns.
+    const excess = (earlier * count + index + 1) % EXCESS_ONE_IN === 0 ? this.plans.excessStrategy() : undefined;
+    if (excess !== undefined) return this.planOf(excess, draw.int(1, 0x7fff_ffff));
     const rounds = this.plans.choose(this.array, draw, targets, this.plans.countAfter(this.runs++));
     this.underWay.set(name, rounds);
     return this.planOf(this.plans.strategy(rounds, targets), draw.int(1, 0x7fff_ffff));

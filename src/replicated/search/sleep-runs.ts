@@ -33,7 +33,7 @@ export function sleepStrategy(rounds: RoundPlans, repertoire: Repertoire): Strat
     const plain = rounds.strategy(events.map(() => PLAIN)).plan(blank, turn);
     return {
       ...plain,
-      faults: plain.faults.flatMap((round, at) => withSleepers(round, events[at]!, repertoire, draw)),
+      faults: plain.faults.flatMap((round, at) => withSleepers(round, events[at]!, rounds, repertoire, draw)),
     };
   };
   return { name: STRATEGY, share: 0, isLong: true, plan };
@@ -61,14 +61,20 @@ function briefSleeps(hosts: readonly number[], { ground, moves }: Repertoire): S
 function eventsFor({ ground, burstMax, canRemove, newcomers }: Repertoire, draw: Stream): SleptEvent[] {
   const last: SleptEvent[] = canRemove || newcomers.length > 0 ? ['members'] : [];
   const events: SleptEvent[] = [];
-  if (burstMax > 0) events.push('snapshot');
+  if (burstMax > 0) events.push('snapshot', 'catch-up');
   if (ground.baseline.hasLeader) events.push('next-term');
   while (events.length + last.length < ROUNDS) events.push('election');
   return [...draw.shuffle(events), ...last];
 }
 
 /** The sleepers come first, because the check after a round ends the faults that the plan lists before it. */
-function withSleepers(round: FaultPlan, event: SleptEvent, repertoire: Repertoire, draw: Stream): FaultPlan[] {
+function withSleepers(
+  round: FaultPlan,
+  event: SleptEvent,
+  rounds: RoundPlans,
+  repertoire: Repertoire,
+  draw: Stream,
+): FaultPlan[] {
   const { ground, moves } = repertoire;
   const sleepers = Array.from({ length: SLEEPERS }, (_, at) => ({
     label: `${round.label}-sleeper-${at + 1}`,
@@ -86,6 +92,8 @@ function withSleepers(round: FaultPlan, event: SleptEvent, repertoire: Repertoir
     ...(ground.baseline.hasLeader && draw.chance(2, 3) && { who: 'leader' }),
     // A late write leaves a trace, but only the usual load passes the code for reads, watches and leases.
     ...(draw.chance(1, 2) && { traffic: 'usual' }),
+    // Only a restart shows whether a late thread has put older data on the disk.
+    ...(event === 'catch-up' && rounds.anyRestart),
     // Only an action passes the places of its own code.
     ...(actions.length > 0 && draw.chance(1, 4) && { actionName: draw.pick(actions) }),
   };

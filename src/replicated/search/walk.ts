@@ -21,13 +21,13 @@ const BEGINNINGS = 3;
 export const canWalk = ({ absences, moves, learners }: Repertoire): boolean =>
   absences.length > 0 && moves.nodes.filter((host) => !learners.includes(host)).length > 2;
 
+const OF_ROUNDS = ['rounds', 'members', 'sleep', 'messages', 'excess', 'rare-steps'];
+const WITHOUT_WALK = [...OF_ROUNDS, 'walk', 'mix', 'uniform', 'replacement', 'kinds'];
+
 /** Some plans of each strategy walk while their own faults happen. */
 export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire): RunPlan {
   const script = new FaultScript<string>(stream(plan.seed, 'with-walk'));
-  const isPure =
-    ['walk', 'members', 'mix', 'uniform', 'replacement', 'rounds', 'sleep', 'messages', 'rare-steps', 'kinds'].includes(
-      strategy,
-    ) || plan.faults.some(({ kind }) => kind === QUIET);
+  const isPure = WITHOUT_WALK.includes(strategy) || plan.faults.some(({ kind }) => kind === QUIET);
   if (isPure || !canWalk(repertoire) || !script.draw.chance(1, WALKS_ONE_IN)) return plan;
   script.faults.push(...plan.faults);
   walk(script, repertoire);

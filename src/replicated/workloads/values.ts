@@ -14,6 +14,9 @@ export class Values {
   private readonly enlarged = new Map<string, number>();
   private readonly seed: number;
   private readonly bytesMax: number;
+  /** The number of the newest value that has been sent, and the size of all newer ones, or 0. */
+  private newest = 0;
+  private bytesOfNew = 0;
 
   constructor(seed: number, bytesMax: number) {
     this.seed = seed;
@@ -22,6 +25,10 @@ export class Values {
 
   sent(input: WorkloadInput): WorkloadInput {
     if (this.bytesMax === 0 || input.op === 'action') return input;
+    for (const name of namesIn(input).filter((each) => numberOf(each) > this.newest)) {
+      this.newest = Math.max(this.newest, numberOf(name));
+      if (this.enlargesNew) this.enlarged.set(name, this.bytesOfNew);
+    }
     return withStrings(input, (text) => (NAME.test(text) ? this.padded(text) : text)) as WorkloadInput;
   }
 
@@ -40,6 +47,18 @@ export class Values {
     for (const name of namesIn(input)) this.enlarged.set(name, Math.max(bytes, this.bytesMax));
   }
 
+  get enlargesNew(): boolean {
+    return this.bytesOfNew > 0;
+  }
+
+  /** Gives all new values this size, until the result is called. */
+  enlargeNew(bytes: number): () => void {
+    this.bytesOfNew = bytes;
+    return () => {
+      this.bytesOfNew = 0;
+    };
+  }
+
   /** A value whose padding has changed gets a name that no client has written. */
   received(output: unknown): unknown {
     if (this.bytesMax === 0) return structuredClone(output);
@@ -56,7 +75,7 @@ export class Values {
   private sizeOf(name: string): number {
     const choice = mixString(this.seed, name) >>> 0;
     // Values shrink as a run goes on, or a burst of large ones would fill the memory.
-    const limit = Math.ceil(this.bytesMax * Math.min(1, (250 / Number(name.slice(1))) ** 2));
+    const limit = Math.ceil(this.bytesMax * Math.min(1, (250 / numberOf(name)) ** 2));
     return this.enlarged.get(name) ?? (choice % LARGE_ODDS === 0 ? 1 + (Math.floor(choice / LARGE_ODDS) % limit) : 0);
   }
 
@@ -72,6 +91,8 @@ export class Values {
 
 const changed = (name: string, text: string, content = 'other'): string =>
   `${name} with ${content} content (${text.length} bytes, checksum ${mixString(0, text) >>> 0})`;
+
+const numberOf = (name: string): number => Number(name.slice(1));
 
 const namesIn = (input: WorkloadInput): string[] => JSON.stringify(input).match(/(?<=")v\d+(?=")/g) ?? [];
 

@@ -119,6 +119,10 @@ function lacksOf({ subject }: Listener, definition: SystemDefinition): string[] 
     [Object.keys({ ...clients, ...auditors }).length > 0, 'the programs under `clients` and `auditors`'],
     [programs.some(({ disks }) => disks !== undefined), 'separate `disks`'],
     [(subject.engine.plan.operator?.steps.length ?? 0) > 0, "the operator's commands, apart from stops and starts"],
+    [
+      subject.engine.plan.faults.some(({ params }) => params['excess'] === 'megabytes'),
+      "the sizes of a backlog's values",
+    ],
   ];
   return lacks.flatMap(([isLacking, words]) => (isLacking ? words : []));
 }

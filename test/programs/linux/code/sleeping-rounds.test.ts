@@ -29,7 +29,7 @@ it('a thread of the leader sleeps until its successor has begun, and the search 
   const targets = new Targets();
   const whole = source.derive('sleep-1', draw, targets)!;
   const events = new Set(whole.faults.flatMap(({ params }) => params['sleepsThrough'] ?? []));
-  expect([...events].sort()).toEqual(['election', 'next-term', 'snapshot']);
+  expect([...events].sort()).toEqual(['catch-up', 'election', 'next-term', 'snapshot']);
   expect(Math.max(...whole.faults.map(({ durationUs }) => durationUs))).toBe(6_000_000);
   const round = whole.faults.find(
     ({ params }) => params['sleepsThrough'] === 'election' && params['who'] === 'leader',
@@ -50,6 +50,20 @@ it('a thread of the leader sleeps until its successor has begun, and the search 
   expect(Object.entries(source.derive('sleep-2', draw, targets)!.sleepTries!)).toEqual(sleepsOf(result));
   const shard = { index: 1, count: 2 };
   expect(source.derive('sleep-3', draw, new Targets(shard))!.sleepShard).toEqual(shard);
+});
+
+it('a thread sleeps while its node installs a snapshot, and the node then restarts', async () => {
+  const { system, source } = await storeWith(['thread.sleep']);
+  const whole = source.derive('sleep-1', draw, new Targets())!;
+  const round = whole.faults.find(({ params }) => params['sleepsThrough'] === 'catch-up')!;
+  const faults = whole.faults.filter(({ label }) => label.startsWith(round.label));
+  const { result, records } = await runHere(system, { ...whole, faults }, true);
+  const [from, to] = ['sleep', 'wake'].map((type) => records.findIndex(({ event }) => event?.type === type));
+  const hostsOf = (part: typeof records, words: string) =>
+    part.filter(({ text }) => text.includes(words)).map(({ host }) => host);
+  expect(result.verdict).toBe('passed');
+  expect(hostsOf(records.slice(from, to), 'installed a snapshot')).toContain(records[from!]!.host);
+  expect(hostsOf(records.slice(to), 'recovered term')).toContain(records[from!]!.host);
 });
 
 it('the threads of two nodes, which can have no rounds, sleep many times in one run, while all clients work', async () => {
