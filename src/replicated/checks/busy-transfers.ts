@@ -19,7 +19,7 @@ import { hintOf } from './switches.ts';
 /** It costs several elections, so most runs make it only with two voters. The successor then needs the old leader's own vote. */
 const RUNS_ONE_IN = 3;
 const MISSES = 3;
-/** So many transfers in a row that take effect end the check. */
+/** So many transfers in a row that take effect end the check. Each miss asks for as many more. */
 const HITS = 3;
 /** An action that only lets the leader step down would hardly elect so many random followers in a row. */
 const HITS_AT_REST = 12;
@@ -99,7 +99,7 @@ class BusyTransfers implements Monitor {
       if (outcome === 'void') return false;
       checksIn(this.run.engine.world).compared('recovery', FAILS_UNDER_WRITES.site, { operation: name });
       [hits, misses] = outcome === 'hit' ? [hits + 1, misses] : [0, misses + 1];
-      if (hits === HITS) return false;
+      if (hits === HITS * (1 + misses)) return false;
     }
     return true;
   }

@@ -100,11 +100,11 @@ export class MemberWalks {
   /** The troubles are dealt like cards, so that one plan has most of them. */
   private withTroubles(legs: readonly Leg[], draw: Stream): WalkParams[] {
     let deck = legs.flatMap(() => draw.shuffle(this.troubles));
-    // Restarts also test what a removed node does, if the path has a removal for that.
+    // Only restarts show what a removed node can do, and few removals leave enough voters for them. So one of those is set aside.
     const removals = legs.filter(({ change, fromVoters }) => change === 'remove' && fromVoters >= 4);
-    const mayRestart = (leg: Leg): boolean => removals.length === 0 || removals.includes(leg);
+    const [aside] = deck.includes('restarts') ? draw.shuffle(removals) : [];
     const deal = (leg: Leg): WalkParams[] => {
-      const at = deck.findIndex((each) => fits(each, leg, draw) && (each !== 'restarts' || mayRestart(leg)));
+      const at = deck.findIndex((each) => (leg === aside ? each === 'restarts' : fits(each, leg, draw)));
       const meets = itemAt(deck.splice(at, 1), 0);
       const single = { ...leg, meets, steps: 1, ifBusy: 'wait' } as const;
       // It gets rounds of its own, once in a plan, and leaves the change of this leg to the next card.
@@ -139,7 +139,7 @@ export class MemberWalks {
       'slow-leader': moves.allowed(DELAY).length,
       'stranded-leader': 3 * Number(canCut),
       minority: 2 * Number(canCut),
-      restarts: 2 * Number(canHold),
+      restarts: Number(canHold),
       'interrupted-vote': canHold && canCut && transfers.length > 0 ? 3 * crashPoint.length : 0,
     };
     return Object.entries(counts).flatMap(([trouble, count]) => Array<Trouble>(count).fill(trouble as Trouble));
