@@ -58,7 +58,7 @@ export default defineSystem({
       return term === 0 ? null : { role, term, commit_number: commit };
     },
   },
-  // A node that is killed in the first milliseconds of its very first boot never starts again.
+  // A node that is killed while it creates its files may never start again. This protects only a quick first boot.
   bootMs: 100,
   durationMs: 5_000,
   http: 'portable',
