@@ -61,25 +61,22 @@ interface Doubt {
   readonly isUnsettled: 'never' | 'with-operator' | 'always';
   /** Whether its mere claim to follow the leader settles it. Otherwise it has to commit a new write. */
   readonly trustsClaim: boolean;
-  /** Whether it may have become a voter since, without any report of that. */
-  readonly mayVote: boolean;
 }
 
 const DOUBTS = {
   /** Its own reports decide. */
-  none: { isUnsettled: 'never', trustsClaim: false, mayVote: false },
-  'removal-unanswered': { isUnsettled: 'always', trustsClaim: true, mayVote: false },
+  none: { isUnsettled: 'never', trustsClaim: false },
+  'removal-unanswered': { isUnsettled: 'always', trustsClaim: true },
   /** It may simply not have heard of its removal. */
-  'held-out': { isUnsettled: 'with-operator', trustsClaim: false, mayVote: false },
-  'held-out-and-acted-on': { isUnsettled: 'always', trustsClaim: false, mayVote: true },
+  'held-out': { isUnsettled: 'with-operator', trustsClaim: false },
+  'held-out-and-acted-on': { isUnsettled: 'always', trustsClaim: false },
   /** It has known that it was outside, so a claim to be inside is news. */
-  'reported-out': { isUnsettled: 'always', trustsClaim: true, mayVote: false },
-  'reported-out-and-acted-on': { isUnsettled: 'always', trustsClaim: true, mayVote: true },
+  'reported-out': { isUnsettled: 'always', trustsClaim: true },
 } as const satisfies Record<string, Doubt>;
 
 export function doubtAbout({ isInDoubt, isHeldOut, wasReportedOut, wasActedOn }: Entry): Doubt {
   if (isInDoubt) return DOUBTS['removal-unanswered'];
   if (!isHeldOut) return DOUBTS.none;
-  if (wasReportedOut) return DOUBTS[wasActedOn ? 'reported-out-and-acted-on' : 'reported-out'];
+  if (wasReportedOut) return DOUBTS['reported-out'];
   return DOUBTS[wasActedOn ? 'held-out-and-acted-on' : 'held-out'];
 }

@@ -348,7 +348,7 @@ export class Membership {
     const { standing, mayBePromoted } = entry;
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
     if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;
-    return this.actions.some((each) => each.node === node) || doubtAbout(entry).mayVote;
+    return this.actions.some((each) => each.node === node) || (!isInside(standing) && entry.wasActedOn);
   }
 
   private add(node: Machine, entry: Entry): void {
