@@ -30,6 +30,11 @@ it('a plan has each excess that the config allows, with the backlog last', async
   expect(validateFault(mixed, system.faults)).toContain('excess cannot be combined with writes: many');
 });
 
+it('a config that names its longest fault gets no absence of minutes', async () => {
+  const system = await systemOf(sketched({ workload: LARGE, more: { faults, faultMsMax: 8_000 } }));
+  expect(excessesIn(strategyOf('excess', { system })(1))).toEqual(['megabytes']);
+});
+
 it('a backlog needs values that are large enough for the allowed writes', () => {
   const counts = [0, 100, 1_000, 6_000].map((valueBytesMax) => backlogWrites({ valueBytesMax, burstMax: 200 }));
   expect(counts).toEqual([0, 0, 1_600, 834]);
@@ -45,7 +50,7 @@ it('the search makes few such runs, and counts on from the last night', async ()
   expect(runsOf(second, 2)).toEqual([['minutes'], []]);
 });
 
-it('a follower stays away for minutes, beyond faultMsMax', async () => {
+it('a follower stays away for minutes, beyond the default of faultMsMax', async () => {
   const spy = vi.spyOn(Round.prototype, 'injectBeyondLimit');
   onTestFinished(() => spy.mockRestore());
   const result = await runWith({}, 'minutes');

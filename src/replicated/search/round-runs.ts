@@ -163,7 +163,8 @@ export class RoundPlans {
     const first: Excess[] = [];
     // Only programs have connections.
     if (moves.kinds.includes(RESET) && ground.baseline.exposed !== undefined) first.push('resets');
-    if (moves.kinds.includes(KILL)) first.push('minutes');
+    // A config that names its longest fault may be of a system that gives a node up after that time.
+    if (moves.kinds.includes(KILL) && ground.definition.given.faultMsMax === undefined) first.push('minutes');
     // Each later check would have to read the backlog again.
     const last: Excess[] = backlogWrites(workload) > 0 && absences.length > 0 ? ['megabytes'] : [];
     if (first.length + last.length === 0) return undefined;
