@@ -63,6 +63,7 @@ it.each([
   [10, 'e9df38d', 'not linearizable'],
   [10, 'ee4f22b', 'not linearizable'],
   [11, '3271402', 'not linearizable'],
+  [11, 'e013603', 'not linearizable'],
 ])('a database of version %i is reported, and its migration keeps every row', async (version, commit, failure) => {
   const cwd = projectOf(commit);
   const path = join(cwd, 'campaigns.db');
@@ -109,7 +110,7 @@ describe('with Linux programs', () => {
   const unsynced = compiled({ kv: ['-DSKIPS=8', 'kv.c'], adapter: ['kv-adapter.c'] });
   const sound = compiled({ kv: ['-DSKIPS=0', 'kv.c'], adapter: ['kv-adapter.c'] });
 
-  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d', 'ee4f22b', '3271402'])(
+  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d', 'ee4f22b', '3271402', 'e013603'])(
     'a bundle of %s has its failure',
     (commit) => expectSameFailure(projectOf(commit, unsynced), commit),
   );
@@ -134,22 +135,22 @@ describe('with Linux programs', () => {
     expect(texts.join()).not.toContain('lemon tiger');
   });
 
-  it.each(['ee4f22b', '3271402'])('a quick form of %s tells the bug from its fix', async (commit) => {
+  it.each(['ee4f22b', '3271402', 'e013603'])('a quick form of %s tells the bug from its fix', async (commit) => {
     const cwd = projectOf(commit, unsynced);
     rmSync(join(cwd, 'firedrill.accepted.yaml'), { force: true });
     await printed(cwd, 'corpus run --quick --jobs 1', 1);
     await printed(projectOf(commit, sound), 'corpus run --quick --jobs 1', 0);
   });
 
-  it('the attestation of 0.6.0 holds for its build, and for no other', async () => {
-    const [cwd, line] = [projectOf('3271402'), 'gate --verify attestation.json --config idle.config.js'];
+  it.each(['3271402', 'e013603'])('the attestation of %s holds for its build, and for no other', async (commit) => {
+    const [cwd, line] = [projectOf(commit), 'gate --verify attestation.json --config idle.config.js'];
     await printed(cwd, line, 0);
     writeFileSync(join(cwd, 'idle.cjs'), 'setInterval(() => {}, 500);');
     await printed(cwd, line, 1);
   });
 
-  it('the recording of 0.6.0 has its calls, its trace and its view', () => {
-    const saved = new SavedRun(join(RELEASED, '3271402/bundle.json'));
+  it.each(['3271402', 'e013603'])('the recording of %s has its calls, its trace and its view', (commit) => {
+    const saved = new SavedRun(join(RELEASED, commit, 'bundle.json'));
     expect(saved.calls().items.some(({ line }) => line.includes('fsync'))).toBe(true);
     expect(saved.records().items.length).toBeGreaterThan(0);
     expect(saved.view().facts.result.property).toBe('INV-WORKLOAD');
@@ -169,7 +170,7 @@ describe('with Linux programs', () => {
     await printed(projectOf('e9df38d', sound), 'corpus run --jobs 1', 0);
   });
 
-  it.each(['0a392b5', '3271402'])('an accepted failure of %s still matches its bug', async (commit) => {
+  it.each(['0a392b5', '3271402', 'e013603'])('an accepted failure of %s still matches its bug', async (commit) => {
     const { out } = await inProcess(projectOf(commit, unsynced), 'fuzz', '--seeds', '1', '--jobs', '1', '--json');
     const { summary } = JSON.parse(out);
     expect(summary.accepted).toBeGreaterThan(0);
