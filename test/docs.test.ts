@@ -123,7 +123,7 @@ const RELEASES = pageText('CHANGELOG.md')
 const PAGES_ON_RELEASES = ['CHANGELOG.md', 'docs/reference/stability.md', 'docs/reference/formats.md'];
 
 /** Other projects have had the same numbers as firedrill. Kimberlite's begin with a `v`, and need no entry. */
-const OTHER_PROJECTS = /\b(?:raft-rs|async-raft|PySyncObj) [\d.]+/g;
+const OTHER_PROJECTS = /\b(?:raft-rs |async-raft |PySyncObj |agent[:-]|cli:)[\d.]+/g;
 
 /** The releases of firedrill that a text names. The newest one counts too, because the next release outdates it. */
 function releasesIn(text: string): string[] {
