@@ -154,8 +154,8 @@ export interface SystemCode {
   readonly baselineId?: string;
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** As its plans have them. */
-  readonly routineEnds?: readonly number[];
+  /** What each of its plans takes from the run without faults, which a worker or a replay does not make. */
+  readonly learned?: Pick<RunPlan, 'routineEnds' | 'followersTake'>;
   /** What its Linux programs have seen of the real files. */
   readonly realFiles?: RealFiles;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */

@@ -8,12 +8,12 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { type Moment, type Sketch, sketched } from './members-store.ts';
 
 /** The end of a run with one round of the walk, and the names of the checks that it has made. */
-async function afterRound(sketch: Sketch, faults: readonly string[], params: FaultPlan['params'], seed = 1) {
+async function afterRound(sketch: Sketch, faults: readonly string[], params: FaultPlan['params'], seed = 1, keys = {}) {
   const more = { faults, timeoutMs: 5_000, faultMsMax: 2_000, finalRestart: false, ...sketch.more };
   const system = await systemOf(sketched({ ...sketch, more }));
   const script = new FaultScript<string>(stream(1, 'test'));
   script.add('cluster.round', { kind: 'at', atUs: 1e6 }, EVERYBODY, params);
-  const plan = { ...system.draw(seed), faults: script.faults, faultPhaseUs: 20e6, settings: {} };
+  const plan = { ...system.draw(seed), faults: script.faults, faultPhaseUs: 20e6, settings: {}, ...keys };
   const { result } = await runOn(system, plan, { recording: false });
   const compared = (result.facts?.comparisons ?? []).map(({ name }) => name);
   return { ending: result.findings[0]?.site ?? result.verdict, compared };
@@ -68,7 +68,7 @@ describe('a transfer under writes', () => {
   const SEED = 2;
 
   /** The old leader is elected again if `misses` holds. `meetsWrite` says whether many writes have come just after the transfer. */
-  function transferring(misses: (meetsWrite: boolean, nth: number) => boolean) {
+  function transferring(misses: (meetsWrite: boolean, nth: number) => boolean, keys = {}) {
     const runOf = perRun(() => ({ leader: 'n1', term: 1, pending: { node: '', entries: 0, dueMs: Infinity } }));
     const answer: Sketch['answer'] = ({ op }, moment) => {
       const { node, upMs, store } = moment;
@@ -86,7 +86,7 @@ describe('a transfer under writes', () => {
       }
       return { role: moment.node === run.leader ? 'leader' : 'follower', term: run.term };
     };
-    return afterRound({ answer, state }, ['action.lead'], { change: 'transfer', transfer: 'lead' }, SEED);
+    return afterRound({ answer, state }, ['action.lead'], { change: 'transfer', transfer: 'lead' }, SEED, keys);
   }
 
   it('passes if it takes effect', async () => {
@@ -96,6 +96,10 @@ describe('a transfer under writes', () => {
 
   it('fails if writes keep it from that', async () => {
     expect((await transferring((meetsWrite) => meetsWrite)).ending).toBe('transfers work under writes');
+  });
+
+  it('is known as a transfer by the plan alone, because a worker makes no run without faults', async () => {
+    expect((await transferring((meetsWrite) => meetsWrite, { transfers: [] })).ending).toBe('passed');
   });
 
   it('is not blamed on the writes if it also misses without them', async () => {

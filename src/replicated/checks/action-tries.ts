@@ -4,11 +4,9 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { itemAt } from '../../sim/invariant.ts';
 import { MS } from '../../sim/time.ts';
-import { maintenanceOf } from '../../system/definition/hosts.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
-import { transfersIn } from '../members/transfers.ts';
 import { ACTION_TIMEOUTS, type Call, type Operator } from '../run/operator.ts';
 import type { Failure } from './check.ts';
 import { type CheckedCluster, isUnattended } from './context.ts';
@@ -47,7 +45,7 @@ export class ActionTries {
     this.cluster = cluster;
     this.operator = operator;
     this.clients = clients;
-    this.transfers = run.learned === null ? [] : transfersIn(run.learned, maintenanceOf(run.definition));
+    this.transfers = run.engine.plan.transfers ?? [];
   }
 
   /** Whether the cluster is fit to show what an action does. */

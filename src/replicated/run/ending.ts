@@ -333,7 +333,7 @@ export class Ending {
     const isAlike = Object.entries(firstSettings(this.run.definition)).every(
       ([name, first]) => (plan.settings?.[name] ?? first) === first,
     );
-    if (isAlike) for (const kind of this.run.learned?.followersTake ?? []) pattern.followersTake.add(kind);
+    if (isAlike) for (const kind of plan.followersTake ?? []) pattern.followersTake.add(kind);
     const served = new Set(
       only(history, 'get', 'read', 'list', 'transact', 'query', 'receive')
         .filter(isOk)

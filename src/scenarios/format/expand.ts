@@ -49,7 +49,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const chosen = scenario.variants[variant];
   if (chosen === undefined) throw new Error(`scenario ${scenario.id} has no variant ${variant}`);
   const cluster = clusterOf(scenario);
-  const { own, routineEnds } = systemOfScenario(scenario) ?? {};
+  const { own, learned } = systemOfScenario(scenario) ?? {};
   const ofConfig = own?.settings(seed, scenario.id);
   return presentPlan({
     version: PLAN_VERSION,
@@ -58,7 +58,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     variant,
     seed,
     startWallMs: own?.startWallMs ?? START_WALL_MS,
-    ...(routineEnds && { routineEnds }),
+    ...learned,
     profile: scenario.profile ?? 'intended',
     cluster,
     ...((chosen.settings ?? scenario.settings ?? ofConfig) && {

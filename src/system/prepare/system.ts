@@ -75,6 +75,11 @@ export interface Learned {
   readonly shown: Pick<System, 'digest' | 'heads' | 'firstRun' | 'baselineId'>;
 }
 
+function learnedForPlans(baseline: Baseline | null): NonNullable<System['learned']> {
+  const { routineEnds, followersTake = [] } = baseline ?? {};
+  return { ...(routineEnds && { routineEnds }), ...(followersTake.length > 0 && { followersTake }) };
+}
+
 /** A user's definition on the contract of a system. Its plans have no faults yet. */
 export function blankSystem({ id, definition, build, replication }: Runnable, baseline: Baseline | null): System {
   if (isBuiltIn(id))
@@ -82,7 +87,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
-  const learned = baseline?.routineEnds && { routineEnds: baseline.routineEnds };
+  const learned = learnedForPlans(baseline);
   const blank = (seed: number): RunPlan => ({
     ...blankPlan(id, seed, { replicaCount, clientCount, ...chosenOf(definition) }),
     limits: LIMITS,
@@ -94,7 +99,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
     draw: blank,
-    ...learned,
+    learned,
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
     durationMs: resolved(definition).durationMs,
@@ -122,7 +127,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
       if (baseline !== null) collectGarbageIfDue();
       const subject = build(engine, options, baseline);
       collectGarbageWithin(subject.world);
-      return subject.replicatedBy(replication, baseline);
+      return subject.replicatedBy(replication);
     },
   };
 }
