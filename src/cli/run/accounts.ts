@@ -23,6 +23,8 @@ export interface Accounts {
   /** The runs of the command, in their order. A short run takes the place of the one from which it was cut. */
   readonly shown: readonly ShownRun[];
   readonly details: Details;
+  /** A failed run has gone another way when it ran again. */
+  readonly hasDiverged: boolean;
 }
 
 /** An account costs a further run, so only the first bundle of each failure gets one. A model's is made only to be shown. */
@@ -39,7 +41,8 @@ export async function explainFailures(
   );
   const shown: ShownRun[] = [...judged];
   const details = new Map<JudgedRun, Explained['detail'] | undefined>();
-  if (failed.length === 0) return { shown, details };
+  let hasDiverged = false;
+  if (failed.length === 0) return { shown, details, hasDiverged };
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
   const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
   const untilMs = checksEndMs(performance.now() - (engine.beganMs ?? performance.now()));
@@ -53,13 +56,16 @@ export async function explainFailures(
     if (kept === undefined) {
       const { plan, traceHash } = first.result;
       const bundle = isOwn(first) ? first.bundle : null;
-      details.set(first, (await explainBundled(plan, { traceHash, bundle }, engine, untilMs))?.detail);
+      const explained = await explainBundled(plan, { traceHash, bundle }, engine, untilMs);
+      if (explained === null) out.stderr(`firedrill: ${runTitle(plan)} has no steps, because its second run differs\n`);
+      hasDiverged ||= explained === null;
+      details.set(first, explained?.detail);
     } else {
       shown[judged.indexOf(first)] = kept.run;
       details.set(kept.run, kept.detail);
     }
   }
-  return { shown, details };
+  return { shown, details, hasDiverged };
 }
 
 /** Saves what a worker has recorded. Undefined if that is only a short run, and its bundle cannot be written. */

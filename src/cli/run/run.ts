@@ -132,7 +132,7 @@ async function runSelected(
     report(judged, divergences, { isBrief, course }, out);
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
-  const { shown, details } = await explainFailures(judged, workers, options, engine, out);
+  const { shown, details, hasDiverged } = await explainFailures(judged, workers, options, engine, out);
   if (options.json) out.stdout(jsonOf(judged, { shown, details }, divergences));
   if (isBrief || options.html !== undefined) {
     const line = await writePage(shown, details, options, engine);
@@ -142,7 +142,7 @@ async function runSelected(
     out.stderr(`${line}\n`);
   const explanations = new Map([...details].map(([each, detail]) => [each, detail?.explanation]));
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
-  const exitCode = exitOf(judged, areRepeated && !divergences?.length, problem !== null);
+  const exitCode = exitOf(judged, areRepeated && !hasDiverged && !divergences?.length, problem !== null);
   if (!options.json) out.stdout(runEnding(shown, explanations, { exitCode, isOnlyBlock }, out), 'painted');
   return exitCode;
 }
@@ -299,7 +299,7 @@ function againText(
 
 function jsonOf(
   judged: readonly JudgedRun[],
-  { shown, details }: Accounts,
+  { shown, details }: Omit<Accounts, 'hasDiverged'>,
   divergences: readonly Divergence[] | null,
 ): string {
   const runs = judged.map((run, at) => {
