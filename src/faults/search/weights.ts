@@ -28,7 +28,7 @@ export const OF_CLUSTERS = {
   // This is the weight for each of its turns.
   scripts: { weight: 20, from: 4, every: 1 },
   // It runs only where actions can change the members.
-  members: { weight: 80, from: 2, every: 1 },
+  members: { weight: 80, from: 4, every: 1 },
   kinds: { weight: 16, from: 4, every: 1 },
   requests: { weight: 96, from: 2, every: 1 },
   // Nodes that never talk to each other agree only through an outside host, so most of their bugs are on the way to it.
