@@ -56,5 +56,7 @@ export default defineSystem({
   },
   // A node that finds no leader to catch up from goes back to its snapshot, and applies its log again.
   properties: { 'commit_number never falls': false },
+  // A former leader needs a second for each entry that it has not committed (see the README).
+  promises: { catchUpMs: false },
   durationMs: 20_000,
 });
