@@ -66,6 +66,8 @@ export default defineSystem({
   ready: { line: /Peer state changed: \w+ - broadcast/ },
   // With a named file system, the write that fills a disk stores its first bytes.
   fileSystem: 'ext4',
+  // A leader whose followers cannot connect to it wins the next election too.
+  promises: { outageMs: false },
   durationMs: 5_000,
   faultMsMax: 5_000,
   // A JVM remembers for 10 seconds that a name did not resolve.
