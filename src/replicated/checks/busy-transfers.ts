@@ -30,6 +30,7 @@ const FAILS_UNDER_WRITES: Failure = {
   site: 'transfers work under writes',
   words: `the action {action} succeeded ${MISSES} times while clients wrote, but another node was elected, although it worked ${HITS_AT_REST} times without writes`,
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const BUSY_TRANSFERS: ClusterCheck = {

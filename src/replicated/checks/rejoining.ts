@@ -13,12 +13,14 @@ const STUCK: Failure = {
   site: 'lost node does not rejoin',
   words: '{on} had a blank disk, and did not rejoin after all faults had ended: {pending}',
   isAfterWrites: true,
+  ignoresLag: true,
 };
 
 const NOT_GROWN: Failure = {
   site: 'cluster grows again',
   words: 'the cluster has not grown again after the recovery: {pending}',
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const REJOINING: ClusterCheck = {

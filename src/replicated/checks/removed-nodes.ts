@@ -15,6 +15,7 @@ export const DISTURBS: Failure = {
   site: 'removed nodes do not disturb',
   words: `the members held ${ELECTIONS} elections in {waitedUs} without a fault of the leader or its quorum, while {on} kept standing for election after its removal`,
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const REMOVED_NODES: ClusterCheck = {

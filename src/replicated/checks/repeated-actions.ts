@@ -15,6 +15,7 @@ const KEEPS_FAILING: Failure = {
   site: 'actions work again',
   words: 'the action {action} had worked before, but kept failing for {waitedUs} after all faults had ended: {last}',
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const REPEATED_ACTIONS: ClusterCheck = {

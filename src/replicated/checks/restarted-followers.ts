@@ -20,6 +20,7 @@ export const RESTARTS_DISTURB: Failure = {
   site: 'restarts do not disturb',
   words: `${DEPOSALS} restarts of followers in a row, the last of {on}, each brought an election, although no fault had hit the leader or its quorum`,
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const RESTARTED_FOLLOWERS: ClusterCheck = {

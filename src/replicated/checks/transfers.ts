@@ -13,6 +13,7 @@ const HAS_NO_EFFECT: Failure = {
   words:
     'the action {action} succeeded, but {on} did not become the leader, also in further tries for {waitedUs} without a fault',
   switch: 'properties',
+  ignoresLag: true,
 };
 
 export const TRANSFERS: ClusterCheck = {
