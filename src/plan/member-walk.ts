@@ -8,7 +8,7 @@ export const TROUBLES = {
   nothing: '',
   fault: 'as a node fails',
   'crash-points': 'while the nodes fail at file calls',
-  'late-return': 'while a member fails at a file call and stays away until an election',
+  'late-return': 'while a member is killed at a sync, and stays away until an election',
   'power-loss': 'just before all nodes lose power',
   'absent-node': 'while that node is away',
   'early-transfer': 'while that node is away, which is asked to lead as soon as it is back',
@@ -34,7 +34,7 @@ export interface WalkParams {
   /** Any legal steps follow the first. With `overlap` they do not wait for the end of the one before. */
   readonly steps: number;
   readonly ifBusy: 'wait' | 'overlap';
-  /** With `interrupted-vote`, the voter is killed before this sync. */
+  /** With `interrupted-vote` and `late-return`, the node is killed before this sync. */
   readonly nth?: number;
 }
 

@@ -13,14 +13,14 @@ import { ROUNDS, type RoundPlans } from './round-runs.ts';
 
 const STRATEGY = 'members';
 /** These do most harm where the others can go on without the node that they take away. */
-const NEED_QUORUM: readonly Trouble[] = ['stranded-leader', 'minority', 'absent-peer', 'election', 'late-return'];
+const NEED_QUORUM: readonly Trouble[] = ['stranded-leader', 'minority', 'absent-peer', 'election'];
 /** The file calls of the usual writes would be hit before those of the change. */
 const AT_FILE_CALLS: readonly Trouble[] = ['crash-points', 'late-return', 'interrupted-vote'];
 /** These leave a node with other members than its peers have. After many writes, only a snapshot can put that right. */
 const LEAVE_BEHIND: readonly Trouble[] = ['absent-peer', 'stranded-leader', 'minority'];
 
-/** A term and a vote may be up to three records, each with two syncs. Either list has a moment between any two of them. */
-const SYNCS_OF_VOTE = [
+/** A vote or a change may be up to three records, each with two syncs. Either list has a moment between any two of them. */
+const SYNCS = [
   [2, 4, 6],
   [3, 5],
 ];
@@ -30,7 +30,7 @@ type Leg = Pick<WalkParams, 'change' | 'fromVoters'>;
 function fits(trouble: Trouble, { change, fromVoters }: Leg, draw: Stream): boolean {
   // With more voters, one wrong vote elects nobody.
   if (trouble === 'interrupted-vote') return fromVoters === 3;
-  if (trouble === 'restarts') return fromVoters >= (change === 'remove' ? 4 : 3);
+  if (trouble === 'restarts' || trouble === 'late-return') return fromVoters >= (change === 'remove' ? 4 : 3);
   if (trouble === 'early-transfer') return change === 'add';
   return fromVoters >= 3 || !NEED_QUORUM.includes(trouble) || draw.chance(1, 4);
 }
@@ -61,6 +61,10 @@ export class MemberWalks {
     return { name: STRATEGY, share: 0, isLong: true, plan };
   }
 
+  private get canReturn(): boolean {
+    return this.repertoire.canAdd && this.repertoire.canRemove;
+  }
+
   private get most(): number {
     return this.repertoire.voterCount + this.repertoire.newcomers.length;
   }
@@ -74,8 +78,7 @@ export class MemberWalks {
 
   /** The size swings between its limits. Later swings mostly turn earlier, because a larger cluster has more to get wrong. */
   private path(draw: Stream, count: number): Leg[] {
-    const { least, most, repertoire } = this;
-    const canReturn = repertoire.canAdd && repertoire.canRemove;
+    const { least, most, canReturn, repertoire } = this;
     const legs: Leg[] = [];
     // A walk that is too short for a whole swing must not always have the same part of it.
     let size = canReturn && 2 * (most - least) > count ? draw.int(least, most) : repertoire.voterCount;
@@ -107,11 +110,13 @@ export class MemberWalks {
       const at = deck.findIndex((each) => (leg === aside ? each === 'restarts' : fits(each, leg, draw)));
       const meets = itemAt(deck.splice(at, 1), 0);
       const single = { ...leg, meets, steps: 1, ifBusy: 'wait' } as const;
-      // It gets rounds of its own, once in a plan, and leaves the change of this leg to the next card.
-      if (meets === 'interrupted-vote') {
+      // These come once in a plan, with a round for each moment of the kill.
+      if (meets === 'interrupted-vote' || meets === 'late-return') {
         deck = deck.filter((each) => each !== meets);
-        const votes = draw.pick(SYNCS_OF_VOTE).map((nth) => ({ ...single, change: 'transfer' as const, nth }));
-        return [...votes, ...deal(leg)];
+        const kills = draw.pick(SYNCS).map((nth) => ({ ...single, nth }));
+        if (meets === 'late-return') return this.canReturn ? kills : [draw.pick(kills)];
+        // The change of this leg is left to the next card.
+        return [...kills.map((each) => ({ ...each, change: 'transfer' as const })), ...deal(leg)];
       }
       if (meets === 'restarts') return [single];
       const isHasty = meets === 'slow-leader' || meets === 'minority';
@@ -130,7 +135,7 @@ export class MemberWalks {
       nothing: 1,
       fault: Number(canFail),
       'crash-points': crashPoint.length,
-      'late-return': hasLeader && canCut ? 2 * crashPoint.length : 0,
+      'late-return': hasLeader && canCut && moves.kinds.includes(KILL) ? 2 * crashPoint.length : 0,
       'power-loss': moves.allowed(POWER_LOSS).length,
       'absent-node': Number(absences.length > 0),
       'early-transfer': canCut && transfers.length > 0 ? 2 : 0,

@@ -3,10 +3,12 @@ import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import type { Trouble } from '../../../plan/member-walk.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { CRASH } from '../../../system/faults/call-kinds.ts';
 import { endsNode, keepsAway, withTrait } from '../../../system/faults/traits.ts';
 import { AFTERMATH_US } from '../../findings/circumstances.ts';
 import { beginAction, endOfAction } from '../actions.ts';
 import { CUT, DELAY, KILL, POWER_LOSS } from '../levels.ts';
+import { allFollow } from '../proofs.ts';
 import { flood, write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
 import { interruptVote, restartFollowers } from './returns.ts';
@@ -94,14 +96,22 @@ function* failAtFileCalls(round: Round, change: Change): Waiting<Machine> {
   return round.draw.pick([change.node, ...round.present]);
 }
 
-/** Peers would soon repair what a crash has left of the change. So the node stays away until they need it for an election. */
+/**
+ * A member is killed before its `nth` sync of the change. Peers would soon repair what that leaves, so it stays away until they
+ * need it for an election. Another election comes first, because the term in its files should not be the one that it began with.
+ */
 function* returnToElection(round: Round, change: Change): Waiting<Machine> {
+  const deposal = round.cut(change.leader);
+  yield* awaitSuccessor(round, change.leader);
+  round.end(deposal);
+  yield* allFollow(round);
   const victim = round.pick(round.followers.filter((each) => each !== change.node)) ?? change.node;
-  const point = round.armCrashPoint(victim, 32);
+  const point = round.inject(CRASH, [victim], { call: 'fsync', nth: round.params.nth }, 0);
   yield* change.begin();
   yield* round.until(() => round.hasHit(point) || !round.clients.isActing, ELECTION_US);
   yield* round.until(() => round.hasHit(point), AFTERMATH_US);
   if (!round.hasHit(point)) round.kill(victim);
+  round.end(point);
   const away = round.cut(victim);
   round.absent.add(victim);
   yield* change.goOn();
