@@ -1,4 +1,3 @@
-// @module-tag slow
 /** The store replaces two files for a change of members. With the regression, it trusts the old one of them after a crash. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
