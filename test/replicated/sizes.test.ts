@@ -145,6 +145,15 @@ describe('the commands', () => {
     expect([gate.code, gate.out]).toEqual([2, expect.stringContaining('no run with voters=2 got to its last checks')]);
   });
 
+  it('pass a gate where the config lists only one size', async () => {
+    const folder = project();
+    vi.stubEnv('SIZES', '2');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: short\nrandom: {seeds: 2}\n');
+    const { code, out } = await inProcess(folder, 'gate', '--commit', 'c0ffee', '--jobs', '1');
+    expect(code, out).toBe(0);
+  });
+
   it('find the bug of one size, and replay it while the config lists that size', async () => {
     const folder = project();
     onTestFinished(() => void vi.unstubAllEnvs());

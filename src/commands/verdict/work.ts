@@ -50,6 +50,8 @@ export const lackingChecks = (tested: Tested): Objection[] =>
 export function untestedClusters(tested: Tested, { demandsAllClusters }: Preset): Objection[] {
   return bySystem(tested, ({ id, totals, isRandom }) => {
     const listed = (demandsAllClusters && isRandom && findSystem(id)?.clusters?.all) || [];
+    // Runs do not name the only cluster of a config, and the rules for the whole system demand as much of it.
+    if (listed.length < 2) return [];
     const names = listed
       .map(({ name }) => name)
       .filter((name) => !wasTested(name, totals.exercised.result().settingValues));
