@@ -96,11 +96,9 @@ async function measuredEntry(bundle: BundleContent, result: RunResult, options: 
   return { ...entry, measured: measurement };
 }
 
-export function costLines(entry: CorpusEntry): string[] {
+export function costLine(entry: CorpusEntry): string {
   const runs = plannedRuns(storedFailure(entry));
-  return runs < LONG_RETEST_RUNS
-    ? []
-    : [`so a retest needs about ${countText(runs, 'run')} to prove a fix, also in each gate`];
+  return `so a retest needs about ${countText(runs, 'run')} to prove a fix, also in each gate`;
 }
 
 function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[] {
@@ -112,7 +110,7 @@ function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[
     return [
       verdict === 'failed' ? stillFails : 'the plan itself does not fail in this build, but a variation of it does',
       `${failing.length} of ${countText(runs, 'variation')} fail in this build`,
-      ...(failing.length === 0 ? [TOO_RARE] : costLines(entry)),
+      failing.length === 0 ? TOO_RARE : costLine(entry),
     ];
   }
   if (verdict === 'failed') return [stillFails];
@@ -126,13 +124,10 @@ function packLines(entry: CorpusEntry): string[] {
   const { failing, runs } = entry.measured;
   return [
     `${failing.length} of ${countText(runs, 'variation')} fail on the programs of the bundle's pack`,
-    ...(failing.length === 0 ? [TOO_RARE] : costLines(entry)),
+    failing.length === 0 ? TOO_RARE : costLine(entry),
     'one run of this build does not show a fix: firedrill corpus run retests it',
   ];
 }
-
-/** Such a retest of a cluster comes near its limit of time. */
-const LONG_RETEST_RUNS = 60;
 
 const TOO_RARE =
   'so a pass in another build will be inconclusive: delete the corpus file, and add a shrunk bundle or raise --runs';

@@ -4,7 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import { measure } from '../../../src/campaign/reduce/retest/measure.ts';
 import { retest, retestText } from '../../../src/campaign/reduce/retest/retest.ts';
 import { rewritesOf, variationOf } from '../../../src/campaign/reduce/retest/variations.ts';
-import { costLines } from '../../../src/cli/corpus/corpus.ts';
+import { costLine } from '../../../src/cli/corpus/corpus.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { register } from '../../../src/engine/systems/known.ts';
 import { defineSystem } from '../../../src/library/node.ts';
@@ -150,11 +150,11 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   expect(run('corpus run')).toMatchObject({ code: 64, err: expect.stringContaining('measured.runs') });
 });
 
-it('corpus add says how long the retest of a rare failure is', async () => {
+it('corpus add says how long the retest is', async () => {
   await buildOf('faulty');
   const file = '../../fixtures/released/e9df38d/corpus/inv-workload-not-linearizable-3531eacb.json';
   const frequent = JSON.parse(readFileSync(join(import.meta.dirname, file), 'utf8'));
   const rare = { ...frequent, measured: { ...frequent.measured, runs: 20, failing: [1] } };
-  expect(costLines(frequent)).toEqual([]);
-  expect(costLines(rare)).toEqual([expect.stringMatching(/needs about 1\d\d runs/)]);
+  expect(costLine(frequent)).toMatch(/needs about [1-5]?\d runs/);
+  expect(costLine(rare)).toMatch(/needs about 1\d\d runs/);
 });
