@@ -35,7 +35,7 @@ export function coverageLines(key: FailureKey): string[] {
 const KNOWN_BY = {
   crash: 'a crash by its stack',
   rule: 'a broken rule by its function',
-  loss: 'a loss by the run that spares it',
+  loss: 'a loss by its files',
   witness: 'a symptom by its witness',
 };
 

@@ -10,8 +10,9 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
   brief: {
     summary: 'set a known failure aside until it is fixed',
     typical: 'FAILURE --reason TEXT',
-    options: ['reason', 'owner', 'expires', 'witness'],
-    notes: 'The failure is added to firedrill.accepted.yaml beside your config. Commit that file.',
+    options: ['reason', 'owner', 'expires', 'witness', 'for'],
+    notes:
+      'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. A stall or a wrong answer first needs a search.',
   },
   positionals: [['bundle', "a failure's hash, or its file"]],
   options: [
@@ -41,7 +42,7 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
     'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. Its description has no line',
     'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',
     'A run can pass only if the description identifies the bug: a crash by its stack, a rule by its function, a loss by',
-    'the run that spares it, or a symptom by its witness. With any other description the run is not judged. The command says which sort it has written.',
+    'its files, or a symptom by its witness. With any other description the run is not judged. The command says which sort it has written.',
   ].join(' '),
   read(values) {
     const reason = text(values, 'reason')?.trim() ?? '';

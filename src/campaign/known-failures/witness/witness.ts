@@ -110,9 +110,8 @@ export async function witnessOf(
   runner: Setting,
 ): Promise<Witnessed | NoWitness> {
   const own = signsOf(failure);
-  const none = (why: string, signs = own): NoWitness => {
-    if (text !== undefined)
-      throw new UserError(`--witness ${text} was not accepted: ${why}`, 'name a rarer sign, or raise --runs or --for');
+  const none = (why: string, signs = own, remedy = 'name a rarer sign'): NoWitness => {
+    if (text !== undefined) throw new UserError(`--witness ${text} was not accepted: ${why}`, remedy);
     return { why, candidates: candidatesAmong(signs).slice(0, LISTED_MAX) };
   };
   if (text === undefined && candidatesAmong(own).length === 0)
@@ -123,13 +122,12 @@ export async function witnessOf(
   if (text === undefined && variations < FAILING_MIN) return none('too few variations of the run have its failure');
   if (candidatesAmong(signs).length === 0) return none('its failing variations have no sign in common');
   const { passing, measured } = await measuredRuns(failed, { runner, endsAtMs });
-  if (Date.now() >= endsAtMs && (measured.length === 0 || passing.length < PASSING_MIN))
-    return none('the time ended before enough runs had passed, so raise --for', signs);
-  if (passing.length < PASSING_MIN)
-    return none(
-      `the search had ${countText(passing.length, 'passing run')}, and a comparison needs ${PASSING_MIN}`,
-      signs,
-    );
+  const tooFew = `the search had ${countText(passing.length, 'passing run')}, and a comparison needs ${PASSING_MIN}`;
+  if (Date.now() >= endsAtMs && passing.length < PASSING_MIN)
+    return none(`${tooFew}, but the time of --for has ended`, signs, 'raise --for');
+  if (Date.now() >= endsAtMs && measured.length === 0)
+    return none('the time of --for has ended before its rate was measured', signs, 'raise --for');
+  if (passing.length < PASSING_MIN) return none(tooFew, signs, 'raise --runs, or fix the other failures first');
   const witness = text === undefined ? chosenWitness(signs, passing) : signs;
   if (witness.length === 0) return none('passing runs often have the signs of its failing variations too', signs);
   const withWitness = runsWith(witness, passing);
