@@ -115,6 +115,8 @@ it('a store with an accepted stale read passes a search and a gate, until a seco
   const gate = await firedrill('gate', '--commit', 'a');
   expect(gate, gate.screen).toMatchObject(named);
   expect(gate.screen).toMatch(/further seeds? ran/);
+  const summary = readFileSync(join(cwd, 'reports/gate/summary.md'), 'utf8');
+  expect(summary).toMatch(/Tested: \d+ runs: (\d+) passed, .*; \1 runs with random faults/);
 
   writeFileSync(join(cwd, 'bugs.json'), JSON.stringify([null, { ...known, voice: 'silent' }]));
   expect(await search('--fail-fast')).toMatchObject({ code: 1, screen: expect.stringContaining('failure before') });

@@ -34,7 +34,7 @@ function canaryItems({ canaries, code, verdict }: Attested): string[] {
   ];
 }
 
-/** `random` counts the runs with random faults that have a verdict. */
+/** `random` counts the runs with random faults that have passed. */
 function limitsOfPass(attestation: Attested, { work, runs }: GateFacts, random: number): RowItems {
   const { exercised, waived, waivedRuns, config, seeds, notSimulated = [], races = [], restsOn = [] } = attestation;
   const { policy, leftOut, systems } = work;
@@ -74,10 +74,11 @@ function limitsOfPass(attestation: Attested, { work, runs }: GateFacts, random: 
 export function gateRows(attestation: Attested, facts: GateFacts): ReportRow[] {
   const { totals, waivedRuns, upgrade, races = [], corpus = [], reasons } = attestation;
   const judged = facts.runs.filter(({ verdict }) => verdict !== 'inconclusive');
-  const random = judged.filter(({ variant }) => variant === 'swarm').length;
   const scenarios = new Set(judged.flatMap(({ scenario, variant }) => (variant === 'swarm' ? [] : scenario))).size;
   const repairs = reasons.length > 0 ? 0 : controlledPlaces(facts.work.plans ?? []).length;
   const hasFailed = reasons.some(({ rule }) => rule === 'unexpected-failure');
+  // A run with an accepted failure is repeated or replaced, and a pass must not claim both.
+  const random = judged.filter((run) => run.variant === 'swarm' && (hasFailed || run.verdict === 'passed')).length;
   const source = {
     ...attestation,
     totals: { ...totals, accepted: waivedRuns?.accepted },
