@@ -169,7 +169,8 @@ export const ROWS: readonly Row[] = [
   row('no-final-read', 'no-final-read', restarted('refuses reads'), LOG),
   row('node-does-not-answer', 'node-does-not-answer', restarted('ignores reads', 'n3'), LOG),
   row('operation-makes-no-progress', 'operation-makes-no-progress', restarted('refuses offsets'), { ...LOG, commit: true }),
-  row('endless-loop', 'endless-loop', 'loops for ever', LOG),
+  // The run without faults must not meet the loop, because it gives no verdict then.
+  row('endless-loop', /^endless-loop/, restarted('loops for ever'), LOG, { more: { finalRestart: false }, needs: has('process.crash') }),
   row('not-ready', 'not-ready', { bug: 'does not always start', members: ['n1'] }, LOG),
   row('INV-NO-EXCEPTION', /^crash at/, 'fails an assertion', LOG),
   row('fatal-exit', /^fatal-exit/, { bug: 'exits', members: ['n3'], oneIn: 10 }, LOG, { service: { restart: 'always' } }),

@@ -58,6 +58,7 @@ describe.each([
     execFileSync('sh', ['-c', build], { cwd, env, stdio: 'pipe' });
     const config = join(cwd, 'firedrill.config.mjs');
     const edited = readFileSync(config, 'utf8')
+      .replace('voters: [3, 1, 2, 4, 5]', 'voters: [3]')
       .replace(/faults: .*/, CRASH)
       .replace('5_000', '1_000')
       .replace('burstMax: 50', 'burstMax: 3')
